@@ -4,7 +4,7 @@ import { experimentRulesOf } from "../../schema/checkers/experiment-rules.ts";
 import { checkersOf, violationKinds } from "../../schema/checkers/registry.ts";
 import type { Experiment } from "../../schema/experiment.ts";
 import { crossFieldProblems } from "../../schema/experiment-problems.ts";
-import { faultTraits, memberFaultKinds } from "../../schema/faults/faults.ts";
+import { lateStartKinds } from "../../schema/faults/faults.ts";
 import { parseMetric } from "../../schema/objectives/metrics.ts";
 import type { WrittenFault } from "../../schema/study/fault-choices.ts";
 import {
@@ -29,8 +29,6 @@ function objectiveOf(
   const written = (bound: number) => (unit === undefined ? bound : `${bound}${unit}`);
   return { metric, ...(min !== undefined && { min: written(min) }), ...(max !== undefined && { max: written(max) }) };
 }
-
-const lateStartKinds = memberFaultKinds.filter((kind) => faultTraits[kind].startsLate);
 
 /** The lowest `recover` that an experiment accepts. The search's default comes from a checker, and can be shorter. */
 const shortestRecoverMs = 5_000;

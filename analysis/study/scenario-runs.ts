@@ -2,9 +2,9 @@
 import { faultKinds, faultTraits } from "../../schema/faults/faults.ts";
 import type { Summary } from "../../schema/results/summary.ts";
 import type { RunFindings } from "../../schema/study/fault-search.ts";
-import { matchesSettings, type Settings, type StudyRun } from "../../schema/study/record.ts";
+import { matchesSettings, type StudyRun } from "../../schema/study/record.ts";
 import type { ScenarioTiming } from "../../schema/study/scenario-settings.ts";
-import { type Scenario, scenarioRunSettings } from "../../schema/study/scenarios.ts";
+import type { Scenario } from "../../schema/study/scenarios.ts";
 import { baselineScenario } from "../../schema/study/standard-scenarios.ts";
 import { conclusion } from "../report/conclusion.ts";
 import { runsLeft } from "./next-run.ts";
@@ -46,10 +46,10 @@ const recoveredLoadMs = 15_000;
 const restartAllowance = { leastMs: 10_000, factor: 1.5 };
 
 /**
- * Returns the settings of a scenario's next run. Its times follow the network: a fault must span several final blocks,
+ * Returns the times of a scenario's next run. They follow the network: a fault must span several final blocks,
  * and the load must outlast the slowest restart so far. Each invalid run of the scenario adds more load after the fault.
  */
-export function nextRunOf(scenario: Scenario, plan: ScenarioPlan, runs: readonly StudyRun[]): Settings {
+export function nextTimingOf(scenario: Scenario, plan: ScenarioPlan, runs: readonly StudyRun[]): ScenarioTiming {
   const { blockGapMetric: metric = "" } = plan;
   const baseline = runsOfScenario(baselineScenario, runs).find(({ verdict }) => verdict === "pass");
   const measured = Math.ceil((baseline?.record.values[metric] ?? 0) / gapPerScaleMs);
@@ -57,8 +57,7 @@ export function nextRunOf(scenario: Scenario, plan: ScenarioPlan, runs: readonly
   const restartsMs = runs.flatMap(({ seen }) => seen?.faults.map(restartMsOf) ?? []);
   const allowanceMs = Math.max(restartAllowance.leastMs, ...restartsMs.map((ms) => restartAllowance.factor * ms));
   const attempts = 1 + runsOfScenario(scenario.name, runs).filter(({ verdict }) => verdict === "invalid").length;
-  const timing: ScenarioTiming = { scale, afterMs: Math.round(attempts * (allowanceMs + recoveredLoadMs * scale)) };
-  return scenarioRunSettings(scenario, timing);
+  return { scale, afterMs: Math.round(attempts * (allowanceMs + recoveredLoadMs * scale)) };
 }
 
 /** Returns how long members took to restart with their data. A member with an empty disk may need much longer. */

@@ -4,7 +4,7 @@ import { join, relative, resolve } from "node:path";
 import { isSeq, visit } from "yaml";
 import { upperFirst } from "../../analysis/report/format.ts";
 import { findStudy, readStudy } from "../../analysis/study/folders.ts";
-import { nextRunOf, runsOfScenario } from "../../analysis/study/scenario-runs.ts";
+import { nextTimingOf, runsOfScenario } from "../../analysis/study/scenario-runs.ts";
 import { fileInputError } from "../../schema/errors.ts";
 import { documentsIn, readSource } from "../../schema/files/experiment-sources.ts";
 import { standardInput } from "../../schema/files/text-file.ts";
@@ -35,10 +35,9 @@ export async function writeScenarioFiles(
   for (const scenario of plan.scenarios.filter(({ skipped }) => skipped === undefined)) {
     const file = join(folder, `${scenario.name}.yaml`);
     if (existsSync(file)) throw fileInputError(file, "it already exists.", "Remove it, or choose another folder.");
-    const earlier = runsOfScenario(scenario.name, runs).at(-1)?.settings;
-    const timing = timingIn(
-      earlier && timingIn(earlier).scale >= plan.scale ? earlier : nextRunOf(scenario, plan, runs),
-    );
+    const last = runsOfScenario(scenario.name, runs).at(-1);
+    const earlier = last && timingIn(last.settings);
+    const timing = earlier && earlier.scale >= plan.scale ? earlier : nextTimingOf(scenario, plan, runs);
     const [merged] = readDocuments(scenario.load(timing).source, experimentFile);
     if (base === undefined || merged === undefined) throw new Error(`${experimentFile}: the experiment is empty`);
     const document = merged.asExtensionOf(base, relative(resolve(folder), resolve(experimentFile)));

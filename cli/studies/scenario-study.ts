@@ -1,10 +1,10 @@
 import { plural } from "../../analysis/report/format.ts";
-import { nextRunOf, remainingScenarios, type ScenarioPlan } from "../../analysis/study/scenario-runs.ts";
+import { nextTimingOf, remainingScenarios, type ScenarioPlan } from "../../analysis/study/scenario-runs.ts";
 import type { LoadedStudy } from "../../schema/study/load.ts";
 import type { StudyRecord, StudyRun } from "../../schema/study/record.ts";
 import { blockGapMetricOf } from "../../schema/study/scenario-objectives.ts";
 import { scenarioTimes } from "../../schema/study/scenario-settings.ts";
-import { type Scenario, timingIn } from "../../schema/study/scenarios.ts";
+import { type Scenario, scenarioRunSettings } from "../../schema/study/scenarios.ts";
 import { formatSeconds } from "../terminal/console.ts";
 import { RecordedRuns, type StudyDependencies } from "./recorded-runs.ts";
 
@@ -39,12 +39,11 @@ export async function runScenarios(
   let isInterrupted = initialRecord.current !== null && (await runs.recover()) === undefined;
   for (;;) {
     const steps = remainingScenarios(plan, runs.record.runs).map((scenario) => {
-      const settings = nextRunOf(scenario, plan, runs.record.runs);
-      const timing = timingIn(settings);
+      const timing = nextTimingOf(scenario, plan, runs.record.runs);
       const measureMs = scenario.standard
         ? scenarioTimes(scenario.standard, study.base.experiment, timing).measureMs
         : scenario.load(timing).experiment.workload.phases.measure;
-      return { scenario, settings, ms: measureMs + overheadMs };
+      return { scenario, settings: scenarioRunSettings(scenario, timing), ms: measureMs + overheadMs };
     });
     const [next] = steps;
     if (next === undefined) return runs.record;

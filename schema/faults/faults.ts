@@ -138,6 +138,8 @@ const containerFaultKinds = memberFaultKinds.filter((kind) => faultTraits[kind].
 export const commonFaultKinds = memberFaultKinds.filter(
   (one) => !kindNeeds(one, "volumes") && !kindNeeds(one, "neighbors"),
 );
+/** The kinds that keep a member down from the start. Preparing for them also prepares for downtimes. */
+export const lateStartKinds = memberFaultKinds.filter((kind) => faultTraits[kind].startsLate);
 /** Additional kinds for systems whose members have volumes. */
 export const volumeFaultKinds = memberFaultKinds.filter((kind) => kindNeeds(kind, "volumes"));
 

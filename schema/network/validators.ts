@@ -52,7 +52,7 @@ const twinOrdinals = ({ weights, twins }: Validators): number[] => twins.map((_,
 const honestOrdinals = ({ weights, twins }: Validators): number[] =>
   [...weights.keys()].filter((one) => !twins.includes(one));
 
-const heaviestFirst = (ordinals: readonly number[], { weights }: Validators): number[] =>
+export const heaviestFirst = (ordinals: readonly number[], { weights }: Pick<Validators, "weights">): number[] =>
   ordinals.toSorted((one, other) => (weights[other] ?? 0) - (weights[one] ?? 0));
 
 /** Returns the additional fields of a pod's endpoint. Networks without weights and twins have none. */

@@ -134,7 +134,7 @@ async function loadStudyDocument(
     if (Object.keys(controlChanges).length > 0) validateControl(study, base, base, document);
     const locate = (list: string) => ({ at: document.locate([list]) ?? file, path: list });
     const selection = { scenarios: study.scenarios, skip: study.skip ?? [], folder: dirname(file), locate };
-    const scenarios = await loadScenarios(selection, experimentWith, { ...common, ...changes });
+    const scenarios = await loadScenarios(selection, base, experimentWith);
     return withScenarios(
       { name, seed: study.seed, repeat: study.repeat ?? 1, scale: study.scale ?? 1, base },
       scenarios,
@@ -182,8 +182,9 @@ export async function loadCheck(
   const load = await experimentLoader(file);
   const locate = (list: string) => ({ path: list === "skip" ? "--skip" : "--only" });
   const loadWith = (settings: Settings) => load({ ...changes, ...settings });
-  const scenarios = await loadScenarios({ scenarios: only, skip, folder: ".", locate }, loadWith, changes);
-  return withScenarios({ name: "check", seed: 1, repeat: 1, scale, base: loadWith({}) }, scenarios);
+  const base = loadWith({});
+  const scenarios = await loadScenarios({ scenarios: only, skip, folder: ".", locate }, base, loadWith);
+  return withScenarios({ name: "check", seed: 1, repeat: 1, scale, base }, scenarios);
 }
 
 /** Returns a study that runs these scenarios. It varies the field `scenario`, so its runs can be queried and compared. */

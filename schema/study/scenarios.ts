@@ -3,7 +3,7 @@ import { basename, isAbsolute, join } from "node:path";
 import { yamlText } from "../advice/format-fix.ts";
 import { closestName, suggestionText } from "../advice/suggestion.ts";
 import { InputError, type Problem } from "../errors.ts";
-import { faultTraits, type WrittenFaultKind } from "../faults/faults.ts";
+import { faultTraits, lateStartKinds, type WrittenFaultKind } from "../faults/faults.ts";
 import { type Changes, experimentLoader, type LoadedExperiment } from "../load.ts";
 import { systemOf } from "../systems/index.ts";
 import { parseDuration } from "../units.ts";
@@ -44,15 +44,14 @@ const isPath = (entry: string): boolean => /[./]/.test(entry);
  * Loads and validates the selected scenarios. If any standard scenario is selected, all are returned, and the others are
  * marked as skipped. A report card therefore always shows what it does not cover.
  *
- * @param loadWith Loads the experiment with overrides in addition to `changes`
+ * @param loadWith Loads the experiment with overrides in addition to those of `base`
  * @throws InputError
  */
 export async function loadScenarios(
   { scenarios, skip, folder, locate }: ScenarioSelection,
+  base: LoadedExperiment,
   loadWith: (settings: Settings) => LoadedExperiment,
-  changes: Changes,
 ): Promise<Scenario[]> {
-  const base = loadWith({});
   const names = scenarios.filter((entry) => !isPath(entry));
   const standard = names.length === 0 ? [] : loadStandardScenarios(base, loadWith);
   const known = standard.map(({ name }) => name);
@@ -66,7 +65,7 @@ export async function loadScenarios(
     name === baselineScenario || ((names.includes("standard") || names.includes(name)) && !skip.includes(name));
   const all = standard.map((one) => (isSelected(one.name) ? one : { ...one, skipped: "it was not selected" }));
   for (const path of scenarios.filter(isPath)) {
-    const scenario = await loadScenarioFile(isAbsolute(path) ? path : join(folder, path), base, changes);
+    const scenario = await loadScenarioFile(isAbsolute(path) ? path : join(folder, path), base);
     if (all.some(({ name }) => name === scenario.name)) {
       const rule = `two scenarios have the name ${scenario.name}.`;
       throw new InputError([{ ...locate("scenarios"), rule, fix: `Rename ${path}, or list it only once.` }]);
@@ -122,8 +121,8 @@ function whyUnsupported(name: string, load: Scenario["load"]): string | undefine
 }
 
 /** A file runs under the name of the study's experiment, which identifies the stack and the results. */
-async function loadScenarioFile(file: string, base: LoadedExperiment, changes: Changes): Promise<Scenario> {
-  const loaded = (await experimentLoader(file))({ ...changes, name: JSON.stringify(base.experiment.name) });
+async function loadScenarioFile(file: string, base: LoadedExperiment): Promise<Scenario> {
+  const loaded = (await experimentLoader(file))({ ...base.changes, name: JSON.stringify(base.experiment.name) });
   return { name: basename(file).replace(/\.[^.]*$/, ""), description: `the experiment in ${file}`, load: () => loaded };
 }
 
@@ -149,7 +148,6 @@ export function loadScenarioRun(scenarios: readonly Scenario[], settings: Settin
   const scenario = scenarios.find(({ name }) => name === settings.scenario);
   if (scenario === undefined) throw new Error(`the study has no scenario ${settings.scenario}`);
   const kinds = faultKindsIn(scenarios);
-  // Preparing for `start` also prepares for downtimes.
-  const downtime = kinds.some((kind) => faultTraits[kind].isReplaced) ? ["start"] : [];
+  const downtime = kinds.some((kind) => faultTraits[kind].isReplaced) ? lateStartKinds : [];
   return scenario.load(timingIn(settings), { prepareFor: yamlText([...new Set([...kinds, ...downtime])]) });
 }

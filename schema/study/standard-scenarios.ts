@@ -1,7 +1,7 @@
 /** The scenarios of `orrery check`: which fault each one injects into a given network. */
 import type { Experiment } from "../experiment.ts";
 import { supportsFault } from "../experiment-problems.ts";
-import { splitTwinSides } from "../network/validators.ts";
+import { heaviestFirst, splitTwinSides } from "../network/validators.ts";
 import { systemOf } from "../systems/index.ts";
 import type { WrittenFault } from "./fault-choices.ts";
 import { memberQuorumOf } from "./member-quorum.ts";
@@ -72,9 +72,6 @@ export function standardScenarios(network: Network): StandardScenario[] {
 const whyDataIsLost = (network: Network): string | undefined =>
   supportsFault(network, "disk") ? undefined : "the members have no volume, so their data would be lost";
 
-const heaviestFirst = (weights: readonly number[]): number[] =>
-  [...weights.keys()].sort((one, other) => (weights[other] ?? 0) - (weights[one] ?? 0));
-
 function hasQuorumWithout(network: Network, absent: readonly number[]): boolean {
   const { weights, includesQuorum } = memberQuorumOf(network);
   return includesQuorum([...weights.keys()].filter((ordinal) => !absent.includes(ordinal)));
@@ -82,7 +79,8 @@ function hasQuorumWithout(network: Network, absent: readonly number[]): boolean 
 
 /** Selects the member whose loss is hardest to tolerate: the leader, or else the heaviest one that a quorum can spare. */
 function singleMemberOf(network: Network) {
-  const ordinals = heaviestFirst(memberQuorumOf(network).weights);
+  const { weights } = memberQuorumOf(network);
+  const ordinals = heaviestFirst([...weights.keys()], { weights });
   const spare = ordinals.filter((ordinal) => hasQuorumWithout(network, [ordinal]));
   if (systemOf(network).holders(network).leader === 1)
     return { name: "the leader", target: { role: "leader" }, leavesQuorum: spare.length === ordinals.length };
@@ -156,7 +154,8 @@ function linkScenarios(network: Network): StandardScenario[] {
 }
 
 function outageScenarios(network: Network): StandardScenario[] {
-  const ordinals = heaviestFirst(memberQuorumOf(network).weights);
+  const { weights } = memberQuorumOf(network);
+  const ordinals = heaviestFirst([...weights.keys()], { weights });
   const count = 1 + ordinals.findIndex((_, last) => !hasQuorumWithout(network, ordinals.slice(0, last + 1)));
   const { validators } = systemOf(network);
   const target = validators?.isReadFromChain ? { weight: "over 1/3" } : { ordinals: ordinals.slice(0, count) };
