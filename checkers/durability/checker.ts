@@ -55,6 +55,8 @@ export const durability: BuiltInChecker = {
           fix: [{ [place]: null }, "describe them with `writes` and `reads`"],
         }
       : undefined,
+  scenarioSettings: ({ observe }) => ({ "observe.earlierWrites": String(observe.earlierWrites ?? true) }),
+  plan: ({ observe }) => (observe.earlierWrites ? { spec: { earlierWrites: true }, afterLoadMs: 0 } : undefined),
   record: async (worker) => (await import("./record.ts")).record(worker),
   judge: async (run) => (await import("./judge.ts")).judge(run),
 };

@@ -4,8 +4,8 @@ import type { MeasuredRun } from "../../analysis/measured-run.ts";
 import type { LostWrite } from "../../schema/results/run-files.ts";
 import { readBackPods } from "../../schema/run/spec.ts";
 import { systemOf } from "../../schema/systems/index.ts";
+import { blindSpotsOf } from "./blind-spots.ts";
 import { withIntegrity } from "./judge-integrity.ts";
-import { unreadableMembers } from "./silent-members.ts";
 import {
   causeTexts,
   detectableLossText,
@@ -23,7 +23,7 @@ export function judge(run: AnalyzedRun): BuiltInJudgement | undefined {
 }
 
 /** Sums the read-back results of all workers. */
-function judgeReadBack(run: MeasuredRun): BuiltInJudgement | undefined {
+function judgeReadBack(run: AnalyzedRun): BuiltInJudgement | undefined {
   const totals = durabilityOf(run.workers, run.spec.endpoints);
   const properties = applicableProperties(run);
   const assessment = {
@@ -55,10 +55,7 @@ function judgeReadBack(run: MeasuredRun): BuiltInJudgement | undefined {
       ...((missing ?? 0) > 0 ? [violation("different-data", "Missing writes", false)] : []),
     ],
     ...assessment,
-    blindSpots:
-      unreadableMembers(run, totals).length > 0
-        ? ["the data of the members: they returned no value for the groups' read"]
-        : [],
+    blindSpots: blindSpotsOf(run, totals),
     coverage: `${detectableLossText(totals)}.`,
     ...(acknowledged > 0 && { text: readBackSummaryText(totals) }),
     explain: (metric) => {

@@ -31,6 +31,8 @@ export interface ReadBackOptions {
   readonly run: string;
   /** The members that may not support the read. Their answers count only if they return one of the written values. */
   readonly unconfirmed?: readonly number[];
+  /** The values that earlier runs left, by key. See `Connector.earlierWrites`. */
+  readonly earlierWrites?: ReadonlyMap<string, string> | undefined;
   /** Selects the keys to read if there are too many, and their order. */
   readonly random: Random;
   /** Returns the fraction of the read-back time limit that has elapsed. Reading stops at 1. */
@@ -65,6 +67,13 @@ interface KeyCheck {
   problem: string | undefined;
 }
 
+const expectedEarlier = ([key, value]: readonly [string, string]): ExpectedKey => ({
+  key,
+  possible: new Set([fingerprint(value)]),
+  shows: { writes: 0, deletes: 0 },
+  isEarlier: true,
+});
+
 const isExpected = ({ possible }: ExpectedKey, value: Value): boolean =>
   value === overruled || possible.has(fingerprint(value));
 
@@ -81,7 +90,7 @@ export async function checkDurability(
   reader: KeyReader,
   options: ReadBackOptions,
 ): Promise<{ result: Durability; reasons: string[] }> {
-  const keys = log.selectKeys(options.random);
+  const keys = [...Array.from(options.earlierWrites ?? [], expectedEarlier), ...log.selectKeys(options.random)];
   const memberCount = reader.members.length;
   const needed = Math.max(minSample.members, Math.ceil((minSample.keys * memberCount) / keys.length));
   const perKey = memberCount <= maxMembersWithoutSampling ? memberCount : Math.min(memberCount, needed);
@@ -138,14 +147,20 @@ function resultOf(
   const isLost = (check: KeyCheck): boolean => mismatches(check).length === check.found.size;
   const overruledKeys = read.filter(({ found }) => [...found.values()].includes(overruled)).length;
   const members = reader.members.flatMap((member) => member ?? []);
+  const own = read.filter(({ expected }) => !expected.isEarlier);
+  const wrongEarlier = wrong.filter(({ expected }) => expected.isEarlier);
+  const lostEarlier = wrongEarlier.filter(isLost).length;
   const answered = Map.groupBy(
-    read.flatMap(({ found }) => [...found.keys()]),
+    own.flatMap(({ found }) => [...found.keys()]),
     (member) => member,
   );
   const lacks = Map.groupBy(wrong.flatMap(mismatches), ([member]) => member);
   return {
-    keysChecked: read.length,
+    keysChecked: own.length,
     lost: wrong.filter(isLost).length,
+    ...(own.length < read.length && {
+      earlier: { keys: read.length - own.length, lost: lostEarlier, missing: wrongEarlier.length - lostEarlier },
+    }),
     ...(overruledKeys > 0 && { overruled: overruledKeys }),
     sample: {
       writes: sum(({ expected }) => expected.shows.writes),

@@ -35,6 +35,7 @@ export function record({ spec, index, connector, stop, hung }: DriverWorker): Bu
       const { result, reasons } = await checkDurability(writes, reader, {
         run: spec.run,
         unconfirmed: membersWithoutReads(spec),
+        earlierWrites: connector.earlierWrites,
         random: seededRandom(spec.seed, index),
         timePassed: () => (performance.now() - startMs) / limitMs,
         pause: () => sleep(100),

@@ -44,6 +44,8 @@ export class SampledKeys {
   /** The sampled keys that are deleted later. They are numbered after the keys that are kept. */
   readonly #deleted: Reservoir | undefined;
   readonly #firstDeleted: number;
+  /** The keys that hold the data of earlier runs. Their slots use keys that are numbered after all others. */
+  #preserved: ReadonlySet<string> = new Set();
   /** The keys that are waiting to be deleted, oldest first, with the sequence number of their write. */
   readonly #waiting = new Map<string, number>();
   /** The delay before a delete, as a number of this worker's operations. */
@@ -70,6 +72,21 @@ export class SampledKeys {
     }
   }
 
+  /** Returns the keys that the first sampled writes of a run use. */
+  firstKeys(count: number): string[] {
+    return Array.from({ length: Math.min(count, this.#firstDeleted) }, (_, slot) => this.#nameOf(slot));
+  }
+
+  /** Prevents writes to some of the {@link firstKeys}. */
+  preserve(keys: Iterable<string>): void {
+    this.#preserved = new Set(keys);
+  }
+
+  #keptKeyOf(slot: number): string {
+    const key = this.#nameOf(slot);
+    return this.#preserved.has(key) ? this.#nameOf(2 * this.#firstDeleted + slot) : key;
+  }
+
   /**
    * Returns the key for a write.
    *
@@ -82,7 +99,7 @@ export class SampledKeys {
     const isKept = this.#deleted === undefined || share < 1 - sampledShare / 2;
     const slot = (isKept ? this.#kept : this.#deleted)?.nextSlot(random);
     if (slot === undefined) return usual;
-    if (isKept) return { key: this.#nameOf(slot), sampled: true };
+    if (isKept) return { key: this.#keptKeyOf(slot), sampled: true };
     const deletedLater = this.#nameOf(this.#firstDeleted + slot);
     if (this.#waiting.has(deletedLater)) return usual;
     this.#waiting.set(deletedLater, sequence);

@@ -13,8 +13,12 @@ function formatPercentRoundedUp(share: number): string {
 }
 
 /** Describes the sample size, as in `of 637 acknowledged writes, 327 were read back`. */
-const readBackText = ({ acknowledged, keys_checked: read }: DurabilitySummary): string =>
-  `of ${plural(acknowledged, "acknowledged write")}, ${read === 0 ? "none" : formatCount(read)} ${read > 1 ? "were" : "was"} read back`;
+function readBackText({ acknowledged, keys_checked: read, earlier }: DurabilitySummary): string {
+  const count = `${read === 0 ? "none" : formatCount(read)}${earlier ? ` (and ${earlierText(earlier.keys)})` : ""}`;
+  return `of ${plural(acknowledged, "acknowledged write")}, ${count} ${read > 1 ? "were" : "was"} read back`;
+}
+
+const earlierText = (keys: number): string => `${plural(keys, "write")} of earlier runs`;
 
 /**
  * Describes the smallest detectable loss, as in `of 141 acknowledged writes, 60 were read back; enough to detect a loss
@@ -55,10 +59,14 @@ export function durabilityEvidenceText({
   acknowledged,
   keys_checked: read,
   shown_loss: shown,
+  earlier,
 }: DurabilitySummary): string {
   // Older results can count more keys than acknowledged writes.
   if (read > acknowledged) return `${plural(read, "key")} were read back`;
-  const sample = `${formatCount(read)} of ${plural(acknowledged, "acknowledged write")} ${read === 1 ? "was" : "were"} read back`;
+  const own = `${formatCount(read)} of ${plural(acknowledged, "acknowledged write")}`;
+  const sample = earlier
+    ? `${earlierText(earlier.keys)} and ${own} were read back`
+    : `${own} ${read === 1 ? "was" : "were"} read back`;
   if (shown === undefined || read >= acknowledged) return sample;
   return shown === 1
     ? `${sample}, too few to be sure of detecting a loss`
@@ -82,12 +90,18 @@ export function convergenceEvidenceText({
 }
 
 /** Returns the clauses that complete "the run failed because". */
-export function causeTexts({ acknowledged, lost, missing = 0, members = [] }: DurabilitySummary) {
+export function causeTexts({ acknowledged, lost, missing = 0, members = [], earlier }: DurabilitySummary) {
   const lacking = members.filter(({ lacks }) => lacks > 0).map(({ ordinal }) => ordinal);
-  const all = plural(acknowledged, "acknowledged write");
+  const writesText = (count: number, older = 0): string =>
+    formatNames([
+      ...(older > 0 ? [`${formatCount(older)} of ${earlierText(earlier?.keys ?? older)}`] : []),
+      ...(older === 0 || count > older
+        ? [`${formatCount(count - older)} of ${plural(acknowledged, "acknowledged write")}`]
+        : []),
+    ]);
   return {
-    lost: `the network lost ${formatCount(lost)} of ${all}`,
-    missing: `${formatCount(missing)} of ${all} ${missing === 1 ? "is" : "are"} missing at ${membersText(lacking, members)}`,
+    lost: `the network lost ${writesText(lost, earlier?.lost)}`,
+    missing: `${writesText(missing, earlier?.missing)} ${missing === 1 ? "is" : "are"} missing at ${membersText(lacking, members)}`,
   };
 }
 

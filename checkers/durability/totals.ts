@@ -26,6 +26,13 @@ export function durabilityOf(
     keys_checked: total((result) => result.keysChecked),
     keys_unread: total((result) => result.keysUnread),
     lost: total((result) => result.lost),
+    ...(results.some(({ earlier }) => earlier !== undefined) && {
+      earlier: {
+        keys: total(({ earlier }) => earlier?.keys ?? 0),
+        lost: total(({ earlier }) => earlier?.lost ?? 0),
+        missing: total(({ earlier }) => earlier?.missing ?? 0),
+      },
+    }),
     ...(results.every(({ missing }) => missing !== undefined) && {
       missing: total((result) => result.missing ?? 0),
       members: sumByMember(

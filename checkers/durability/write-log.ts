@@ -61,6 +61,8 @@ export interface ExpectedKey {
    * end of the run.
    */
   readonly shows: { readonly writes: number; readonly deletes: number };
+  /** True if an earlier run wrote the key. */
+  readonly isEarlier?: true;
 }
 
 type WriteTraits = Pick<WriteEffect, "sampled" | "cumulative" | "isNearFault">;

@@ -38,6 +38,10 @@ export const observeSchema = z
       .meta({ description: "Store member logs, up to 64 MiB. Log objectives enable this automatically." }),
     traces: tracesSchema.optional(),
     replication: replicationSchema.optional(),
+    earlierWrites: z.boolean().optional().meta({
+      description:
+        "Also read back up to 20 keys per worker that earlier runs wrote to the same kv or custom network. `orrery check` enables it unless it is false, which a store whose keys expire needs.",
+    }),
     goose: z
       .boolean()
       .default(false)

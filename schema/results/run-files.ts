@@ -177,6 +177,13 @@ export const lostWriteSchema = z.strictObject({
 });
 export type LostWrite = z.output<typeof lostWriteSchema>;
 
+/** The keys of earlier runs that were read back. Their losses also count in the totals of lost and missing writes. */
+export const earlierWritesSchema = z.strictObject({
+  keys: z.int().min(1),
+  lost: z.int().min(0),
+  missing: z.int().min(0),
+});
+
 export const workerResultSchema = z.strictObject({
   schema: z.literal(workerResultVersion),
   run: z.string(),
@@ -272,6 +279,7 @@ export const workerResultSchema = z.strictObject({
        * queried individually.
        */
       missing: z.int().min(0).optional(),
+      earlier: earlierWritesSchema.optional(),
       /**
        * The number of acknowledged writes and deletes whose loss would have been detected. All had the same chance of
        * being sampled.

@@ -1,7 +1,7 @@
 /** The sections of summary.json about the durability, linearizability and replication of writes. */
 import { z } from "zod";
 import { percentilesMs, replicationPercentilesMs } from "./percentiles.ts";
-import { lostWriteSchema } from "./run-files.ts";
+import { earlierWritesSchema, lostWriteSchema } from "./run-files.ts";
 
 export const durabilitySummarySchema = z.strictObject({
   acknowledged: z.int(),
@@ -11,6 +11,7 @@ export const durabilitySummarySchema = z.strictObject({
   /** The number of checked writes that no member had (`lost`), and that only some members had (`missing`). */
   lost: z.int(),
   missing: z.int().optional(),
+  earlier: earlierWritesSchema.optional(),
   /**
    * The smallest fraction of lost writes that the sample would detect with a probability of 99.9 %. It is 1 if no
    * loss would be detected. Absent for runs of older versions.

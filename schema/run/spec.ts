@@ -263,6 +263,8 @@ export const runSpecSchema = z.strictObject({
   memberAgents: z.strictObject({ host: z.string(), port: z.int().min(1).max(65_535) }).optional(),
   /** Present if acknowledged writes are tracked to every member. */
   replication: z.strictObject({ deadlineMs: z.number().positive() }).optional(),
+  /** Present if keys that earlier runs wrote are read back too. */
+  earlierWrites: z.literal(true).optional(),
   /** Present if the members' blocks are monitored. The transactions of `operations` are then looked up. */
   chain: z
     .strictObject({

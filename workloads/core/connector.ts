@@ -200,6 +200,8 @@ export interface Connector {
    * @throws Error if the member cannot serve the read now, for example because it redirects clients to the leader
    */
   readBackAt?(key: string, member: number): Promise<string | null>;
+  /** Values that earlier runs left, by key. The load must not write these keys, which are read back with its own. */
+  readonly earlierWrites?: ReadonlyMap<string, string>;
   /**
    * Reads one member's event feed until the stream ends. The driver then calls it again. Only events from this worker's
    * operations must be reported, and others are allowed. Replication time can be measured only for systems that define

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { withEarlierWrites } from "../../checkers/durability/earlier-writes.ts";
 import { GuardedKeys } from "../../checkers/durability/guarded-keys.ts";
 import { type ChosenKey, SampledKeys } from "../../checkers/durability/sampled-keys.ts";
 import { messageOf } from "../../schema/errors.ts";
@@ -129,7 +130,7 @@ async function connectDescribed(
     return await reader.readBackAt(key, ordinal).catch(() => preferred.readBackAt(key, ordinal));
   };
 
-  return {
+  const connector: Connector = {
     operations: Object.fromEntries(
       compiled.map(([name, operation]) => [
         name,
@@ -145,6 +146,7 @@ async function connectDescribed(
       await Promise.all([...pools.values()].map((members) => members.close()));
     },
   };
+  return await withEarlierWrites(connector, written, spec);
 }
 
 /** Returns whether an operation is sent to a pod: to the pods of its group, or else to the members. */

@@ -1,5 +1,6 @@
 import { Agent } from "undici";
 import { z } from "zod";
+import { withEarlierWrites } from "../../checkers/durability/earlier-writes.ts";
 import { GuardedKeys } from "../../checkers/durability/guarded-keys.ts";
 import { type ChosenKey, SampledKeys } from "../../checkers/durability/sampled-keys.ts";
 import type { Endpoint, RunSpec } from "../../schema/run/spec.ts";
@@ -41,7 +42,7 @@ export async function connect(spec: RunSpec, { worker }: ConnectOptions): Promis
   const guarded = new GuardedKeys(spec);
   const makeValue = createValueGenerator(worker, spec.run, parameters.valueSize);
 
-  return {
+  const connector: Connector = {
     operations: {
       put: async (context) => {
         const chosen = guarded.forWrite(written.forWrite(keyOf(context), context), context);
@@ -87,6 +88,7 @@ export async function connect(spec: RunSpec, { worker }: ConnectOptions): Promis
     observe: (feed, signal) => followFeed(feed, keyPrefix, signal),
     close: () => members.close(),
   };
+  return await withEarlierWrites(connector, written, spec);
 }
 
 /** Creates the round-robin member pool. The seed determines the first member. */

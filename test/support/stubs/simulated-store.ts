@@ -49,6 +49,8 @@ export interface StoreRun {
   readonly killAtMs?: number | null;
   /** If true, reads may return stale values. */
   readonly mayBeStale?: boolean;
+  /** If true, the keys of earlier runs are read back too. */
+  readonly earlierWrites?: boolean;
   readonly run?: string;
   readonly objectives?: RunOptions["objectives"];
 }
@@ -69,8 +71,9 @@ export async function runAgainstStore(store: Store, settings: StoreRun): Promise
   const endMs = startAtMs + warmupMs + measureMs;
   const random = seededRandom(seed, 99);
   const at = (): number => (clock.nowUs() / 1000 - startAtMs) / (endMs - startAtMs);
+  let isConnected = false;
   const respond = async <Result>(member: number, work: () => Result): Promise<Result> => {
-    if (at() < 1) await sleepUntil(clock, clock.nowUs() + 1_000 + random.below(8_000));
+    if (isConnected && at() < 1) await sleepUntil(clock, clock.nowUs() + 1_000 + random.below(8_000));
     if (store.isDown?.(member, at())) throw new Error("member unavailable");
     return work();
   };
@@ -103,6 +106,7 @@ export async function runAgainstStore(store: Store, settings: StoreRun): Promise
   const spec = (generated: RunSpec): RunSpec => ({
     ...generated,
     system: "custom",
+    ...(settings.earlierWrites && { earlierWrites: true }),
     arrival:
       "users" in arrival
         ? { kind: "closed", users: arrival.users, thinkTimeMs: 20 }
@@ -142,6 +146,7 @@ export async function runAgainstStore(store: Store, settings: StoreRun): Promise
     if (planned === undefined) throw new Error("there is no plan");
     const plan = planned;
     const connectors = await Promise.all(Array.from({ length: workers }, (_, worker) => connect(plan, { worker })));
+    isConnected = true;
     const outputs = Promise.all(connectors.map((connector, worker) => drive(plan, connector, worker, clock, endMs)));
     await clock.runUntil(outputs);
     for (const [worker, { events, result }] of (await outputs).entries()) {
@@ -185,6 +190,7 @@ async function drive(
   const readBackStartUs = clock.nowUs();
   const { result } = await checkDurability(writes, reader, {
     run: spec.run,
+    earlierWrites: connector.earlierWrites,
     random: seededRandom(spec.seed, worker),
     timePassed: () => (clock.nowUs() - readBackStartUs) / 30e6,
     pause: () => sleepUntil(clock, clock.nowUs() + 10e6),

@@ -101,6 +101,12 @@ describe("the standard scenarios", () => {
     expect(metricsOf(await check("mesh"), "minority-partition")).toContain("delivered_ratio");
   });
 
+  test("read back the writes of earlier rows, unless the experiment turns that off", async () => {
+    const observeIn = async (changes: Changes) => experimentOf(await check("kv", changes), "restart-all").observe;
+    expect(await observeIn({})).toMatchObject({ earlierWrites: true });
+    expect(await observeIn({ "observe.earlierWrites": "false" })).toMatchObject({ earlierWrites: false });
+  });
+
   test("require operations to succeed in the second half of a long downtime", async () => {
     const { objectives, workload } = experimentOf(await check("kv", {}, { only: ["long-downtime"] }), "long-downtime");
     expect(workload.arrival).toMatchObject({
