@@ -5,6 +5,7 @@ import { pathToFileURL } from "node:url";
 import { pathText } from "../advice/zod-issues.ts";
 import { fileInputError, InputError, messageOf, type Problem } from "../errors.ts";
 import { stringifyExactJson, unsafeIntegersIn } from "./exact-numbers.ts";
+import type { PreparedConnectors } from "./included-files.ts";
 import { checkNestingDepth, parseYaml } from "./parse-yaml.ts";
 import { createLocator } from "./source-positions.ts";
 import { readTextFile } from "./text-file.ts";
@@ -19,6 +20,7 @@ export interface Source {
   /** True if the text was generated, so its line numbers are meaningless to the user. */
   readonly generated?: boolean;
   readonly warnings?: readonly Problem[];
+  readonly connectors?: PreparedConnectors;
   /** The file that this one extends. */
   readonly base?: Source;
 }
@@ -30,9 +32,9 @@ export interface Source {
  * @throws InputError if a file cannot be read, or if the files extend each other in a cycle
  */
 export async function readSource(file: string, extending: readonly string[] = []): Promise<Source> {
-  const source = isModule(file)
+  const source: Source = isModule(file)
     ? await readModule(file)
-    : { file, text: decodeText(await readTextFile(file, example), file) };
+    : { file, text: decodeText(await readTextFile(file, example), file), connectors: new Map() };
   const reference = baseReferenceOf(source);
   if (reference === undefined) return source;
   const lineage = [...extending, file];
@@ -81,8 +83,8 @@ async function requireBase({ file, at }: BaseReference, lineage: readonly string
  *
  * @throws InputError
  */
-export function documentsIn({ text, file, generated, base }: Source): YamlDocument[] {
-  const written = readDocuments(text, file);
+export function documentsIn({ text, file, generated, base, connectors }: Source): YamlDocument[] {
+  const written = readDocuments(text, file, connectors);
   const documents = generated === true ? written.map(({ tree }) => new YamlDocument(file, tree, () => file)) : written;
   if (base === undefined) return documents;
   return documents.map((document) =>

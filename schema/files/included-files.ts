@@ -14,6 +14,9 @@ const maxModuleBytes = 512 * 2 ** 10;
 /** Larger bundles are rejected without an attempt to compress them. */
 const maxBundleBytes = 4 * 2 ** 20;
 
+/** The connector modules that have been prepared, by path. Bundling takes up to seconds, and a study loads a file often. */
+export type PreparedConnectors = Map<string, string>;
+
 /**
  * Inlines the files that a document includes (`connector: !file redis.ts`), and makes the paths of image sources
  * absolute (`image: {build: ./node}`). Paths are relative to the document's file.
@@ -22,7 +25,12 @@ const maxBundleBytes = 4 * 2 ** 20;
  * @returns Whether the document was changed
  * @throws InputError if a file cannot be read or is too large
  */
-export function includeFiles(document: Document, file: string, locate: (offset: number) => string): boolean {
+export function includeFiles(
+  document: Document,
+  file: string,
+  locate: (offset: number) => string,
+  connectors: PreparedConnectors = new Map(),
+): boolean {
   let isChanged = false;
   visit(document, {
     Pair: (_, { key, value }) => {
@@ -43,7 +51,8 @@ export function includeFiles(document: Document, file: string, locate: (offset: 
       isChanged = true;
       const bytes = readIncluded(path, at);
       if (!isModule && !isUtf8(bytes)) return document.createNode({ base64: bytes.toString("base64") });
-      node.value = isModule ? prepareConnectorModule(path, bytes, at) : bytes.toString();
+      if (isModule && !connectors.has(path)) connectors.set(path, prepareConnectorModule(path, bytes, at));
+      node.value = isModule ? connectors.get(path) : bytes.toString();
       // A block literal would lose carriage returns.
       node.type = bytes.includes("\r") ? "QUOTE_DOUBLE" : "BLOCK_LITERAL";
       delete (node as Partial<Scalar>).tag;

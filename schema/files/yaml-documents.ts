@@ -13,7 +13,7 @@ import {
 } from "yaml";
 import { type Path, pathText } from "../advice/zod-issues.ts";
 import { InputError, messageOf } from "../errors.ts";
-import { includeFiles } from "./included-files.ts";
+import { includeFiles, type PreparedConnectors } from "./included-files.ts";
 import { applyPatch, createPatch, isInherited, removalsIn } from "./merge-patch.ts";
 import { documentValue, parseYamlFile } from "./parse-yaml.ts";
 import { createLocator, type Locate } from "./source-positions.ts";
@@ -214,13 +214,13 @@ export class YamlDocument {
  * @param file Used in messages only.
  * @throws InputError if the text is not valid YAML
  */
-export function readDocuments(text: string, file: string): YamlDocument[] {
+export function readDocuments(text: string, file: string, connectors?: PreparedConnectors): YamlDocument[] {
   const { trees, lines } = parseYamlFile(text, file, options);
   return trees
     .filter(({ contents }) => !isScalar(contents) || contents.value !== null)
     .map((tree) => {
       const locate = createLocator(tree.contents, lines, file); // Do this before other files are inlined.
-      const includes = includeFiles(tree, file, (offset) => `${file}:${lines.linePos(offset).line}`);
+      const includes = includeFiles(tree, file, (offset) => `${file}:${lines.linePos(offset).line}`, connectors);
       return new YamlDocument(file, tree, locate, includes);
     });
 }

@@ -1,11 +1,12 @@
 import { randomBytes } from "node:crypto";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, expect, test } from "vitest";
 import { parseDocument } from "yaml";
 import { includeFiles } from "../../../../schema/files/included-files.ts";
+import { experimentLoader } from "../../../../schema/load.ts";
 import { loadUserConnector } from "../../../../workloads/custom/connector-module.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "large-connector-"));
@@ -37,4 +38,16 @@ test("compresses a connector that bundles the MongoDB driver, and loads the resu
 test("rejects a connector that exceeds the size limit before or after compression", () => {
   expect(() => included(importsData, "x".repeat(2 ** 22))).toThrow("the limit is 4194304");
   expect(() => included(importsData, randomBytes(2 ** 19).toString("hex"))).toThrow("after compression");
+}, 60_000);
+
+test("a loader bundles a connector once, and a new loader sees a change of its imports", async () => {
+  const file = join(folder, "network.yaml");
+  const example = readFileSync("examples/known-bugs/nats-7564.yaml", "utf8");
+  writeFileSync(file, example.replace("../connectors/nats.ts", "connector.ts"));
+  included(importsData, "first-version");
+  const load = await experimentLoader(file);
+  expect(load({}).source).toContain("first-version");
+  included(importsData, "second-version");
+  expect(load({ seed: "2" }).source).toContain("first-version");
+  expect((await experimentLoader(file))({}).source).toContain("second-version");
 }, 60_000);
