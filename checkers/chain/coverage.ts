@@ -120,7 +120,7 @@ function whyUnobserved(run: ChainRun, members: readonly MemberProgress[]): Cover
   if (run.settings.isLog) return undefined;
   const readsOf = finalReadTimes(run);
   for (const { endpoint, timeline } of members) {
-    const unread = findUnreadPeriod(timeline, readsOf.get(endpoint.ordinal) ?? []);
+    const unread = findUnreadPeriod(timeline, readsOf.get(endpoint.ordinal) ?? [], run.startHeight);
     const period = unread ?? findUnresponsivePeriod(run, timeline);
     if (period === undefined) continue;
     const what = unread
@@ -154,8 +154,13 @@ function finalReadTimes({ all }: ChainRun): Map<number, number[]> {
   return times;
 }
 
-function findUnreadPeriod(timeline: HeightTimeline, readsMs: readonly number[]): Period | undefined {
-  let peak = 0;
+/** @param startHeight Lower heights are ignored, because a member with an empty disk syncs old blocks that are never read. */
+function findUnreadPeriod(
+  timeline: HeightTimeline,
+  readsMs: readonly number[],
+  startHeight: number,
+): Period | undefined {
+  let peak = startHeight;
   let read = 0;
   let risesMs: number[] = [];
   for (const { atMs, final } of timeline) {

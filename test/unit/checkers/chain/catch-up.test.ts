@@ -68,3 +68,13 @@ test("a chain that halts again and again fails the run, but one that does so onc
   expect([verdict, texts.recovery]).toEqual(["fail", expect.stringMatching(/^the chain halted \d times/)]);
   expect((await judgeSimulated(plainChain({ heightAt: halts(1) }))).verdict).toBe("pass");
 });
+
+test("a member that takes long to sync the heights from before the run does not leave agreement unknown", async () => {
+  const chain = plainChain({}, 5_000);
+  const syncedAtMs = 11_000;
+  chain.view = (member, ms) => ({
+    head: Math.floor(chain.heightAt(ms) * (member === 3 ? Math.min(1, ms / syncedAtMs) : 1)),
+  });
+  const { states, texts } = await judgeSimulated(chain);
+  expect(states.agreement, JSON.stringify(texts)).toBe("held");
+});
