@@ -13,31 +13,43 @@ const aliases = [
   { section: ["find"], plain: "maximize", former: "most" },
 ] as const;
 
+type Alias = (typeof aliases)[number];
+
 /**
  * Replaces the plain names in a study with the former ones.
  *
- * @returns a function that gives the path of a problem the names that the file has
+ * @returns a function that gives a problem the plain names, except where the file has a former one
  * @throws InputError if a field is written under both names
  */
 export function useFormerNames(document: YamlDocument): (problem: Problem) => Problem {
-  const renamed: (typeof aliases)[number][] = [];
+  const shownPlain: Alias[] = [];
   for (const alias of aliases) {
     const { section, plain, former } = alias;
     const mapping = document.tree.getIn(section, true);
+    const hasFormer = isMap(mapping) && mapping.has(former);
+    if (!hasFormer) shownPlain.unshift(alias);
     const key = isMap(mapping) ? mapping.items.find((item) => String(item.key) === plain)?.key : undefined;
-    if (!isMap(mapping) || !isScalar(key)) continue;
-    if (mapping.has(former)) {
+    if (!isScalar(key)) continue;
+    if (hasFormer) {
       const at = document.locate([...section, former]) ?? document.file;
       throw new InputError([{ at, path: former, rule: `it is another name of ${plain}.`, fix: "Remove one of them." }]);
     }
     key.value = former;
-    renamed.unshift(alias);
   }
-  return (problem) => ({
+  return (problem) => shownPlain.reduce(withPlainName, problem);
+}
+
+function withPlainName(problem: Problem, { section, plain, former }: Alias): Problem {
+  const prefix = new RegExp(`^${[...section, former].join("\\.")}\\b`);
+  // Two of the former names are also ordinary words, so they are replaced only in a path, a list, a mapping or code.
+  const asField = new RegExp(
+    `(?<=\\w\\.|one of |Write |, |[{\`])${former}(?=[,:\`]|\\.?$)|\\b${former}(?=\\.\\w)`,
+    "g",
+  );
+  return {
     ...problem,
-    path: renamed.reduce((path, { section, plain, former }) => {
-      const prefix = new RegExp(`^${[...section, former].join("\\.")}\\b`);
-      return path.replace(prefix, [...section, plain].join("."));
-    }, problem.path),
-  });
+    path: problem.path.replace(prefix, [...section, plain].join(".")),
+    rule: problem.rule.replace(asField, plain),
+    ...(problem.fix !== undefined && { fix: problem.fix.replace(asField, plain) }),
+  };
 }

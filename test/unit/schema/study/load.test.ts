@@ -85,3 +85,11 @@ test("reports a field under the name that the file uses, and refuses both names 
     "members.yaml:4 break: it is another name of faultSearch",
   );
 });
+
+test.each([
+  ["faultSerch: {}", /Write one of .*find, faultSearch, scenarios/],
+  ["faultSearch: {maxConcurent: 2}", /Write one of .*upgrade, maxConcurrent, for/],
+  ["find: {from: 1, to: 4}", /find\.maximize: it is missing\. Write maximize: /],
+])("the advice for %s has the plain names", async (text, advice) => {
+  await expect(load(text)).rejects.toThrow(advice);
+});
