@@ -14,9 +14,10 @@ interface ProgramText {
 }
 
 /**
- * Matches Go or Jinja template syntax, such as `{{ GetInterfaceIP "eth0" }}`, but not `{{a: 1}}` or `{{ echo a; }}`.
+ * Matches Go or Jinja template syntax, such as `{{ GetInterfaceIP "eth0" }}`, but not `{{a: 1}}`, `{{ a = 1 }}` or
+ * `{{ echo a; }}`.
  */
-const foreignTemplate = /(?<![{$])\{\{(?!\s*\w+\s*:(?!=))(-?\s*[.$(A-Za-z][^{};]*)\}\}(?!\})/g;
+const foreignTemplate = /(?<![{$])\{\{(?!\s*\w+\s*(?::|=)(?!=))(-?\s*[.$(A-Za-z][^{};]*)\}\}(?!\})/g;
 const placeholderNames = podLanguage.names.join("|");
 /** Matches an Orrery placeholder that is written like a shell variable, such as `${name}`. */
 const dollarPlaceholder = new RegExp(`(?<!\\$)\\$\\{((?:${placeholderNames})\\b[^{}]*)\\}`, "g");

@@ -2,13 +2,13 @@ import type { CoreV1Api, CoreV1Event, V1Container, V1ContainerStatus, V1Pod } fr
 import type { PodCommand } from "../../../schema/run/spec.ts";
 import { killedExitCode, longRunningStatuses } from "../../../workloads/conductor/pod.ts";
 import { listeningProblem, listSockets } from "./listening.ts";
+import { examinedLines, logExcerpt } from "./log-excerpt.ts";
 
 /**
  * The restart count at which a crash loop is considered permanent. Programs that depend on each other may crash a few
  * times before all of them are running, and Kubernetes backs off longer each time.
  */
 const maxCrashes = 5;
-const tailLines = 15;
 /**
  * A program that is still not ready after this long is reported, because its port, address or readiness path may be
  * wrong.
@@ -103,16 +103,10 @@ export async function describeProgramFailure(
   const { metadata: { name = "", namespace = "" } = {} } = pod;
   const previous = state === "ended" && container.state?.waiting !== undefined;
   // The log of a removed container is unavailable. The rest of the description is still returned.
-  const log =
-    state === "not started"
-      ? undefined
-      : await access.log({ name, namespace, container: container.name, previous, tailLines }).catch(() => undefined);
-  const lines =
-    log === undefined
-      ? ""
-      : log.trim() === ""
-        ? "\n  Its log is empty."
-        : log.trimEnd().replaceAll(/^/gm, "\n  | ").replaceAll("\n\n", "\n");
+  const request = { name, namespace, container: container.name, previous, tailLines: examinedLines };
+  const excerpt = state === "not started" ? undefined : await access.log(request).then(logExcerpt, () => undefined);
+  const log = excerpt?.map((line) => `\n  | ${line}`).join("");
+  const lines = log === "" ? "\n  Its log is empty." : (log ?? "");
   const spec = containerOf(pod, failure);
   const advice =
     remedy ??

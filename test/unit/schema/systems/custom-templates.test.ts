@@ -125,6 +125,7 @@ test("warns about Go template, shell or Docker Compose syntax that Orrery or Kub
   expect(consul.value).toBe('-bind={ GetInterfaceIP "eth0" }');
   const [, suggestion = ""] = /Write '([^']+)' for double ones/.exec(consul.messages) ?? [];
   expect(argument(suggestion)).toEqual({ value: '-bind={{ GetInterfaceIP "eth0" }}', messages: "" });
+  expect(argument("-hcl=performance {{ raft_multiplier = 1 }}").messages).toBe("");
 
   const collision = argument(`echo \${name}`, "script");
   expect(collision).toMatchObject({
