@@ -87,7 +87,8 @@ export class CustomNetwork extends pulumi.ComponentResource {
       (one) => one ?? [],
     );
     const record = setup && createSetup(`${name}-setup`, args, setup, { podWith, needs: configuration, parent: this });
-    const startsTogether = setup !== undefined || experiment.network.chain !== undefined;
+    const { chain, waitForPeers = false } = experiment.network;
+    const startsTogether = waitForPeers || setup !== undefined || chain !== undefined;
     const versions = versionsOf(experiment).flatMap((section) => planGroups(section, namespace.name, String));
     const containers = versions.flatMap((group) => [group, ...group.further, ...group.init]);
     const texts = Object.assign({}, ...containers.map((container) => extractLongValues(container).texts));

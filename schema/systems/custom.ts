@@ -61,6 +61,10 @@ export const createNetworkSchema = () =>
         description:
           "Gives every pod an IP address that outlives it, for programs that accept no host names: {address}, and `address` in lists of pods.",
       }),
+      waitForPeers: z.boolean().optional().meta({
+        description:
+          "Starts the programs only when the host names of all pods resolve, for programs that look up their peers once. Networks with `setup` or `chain` always wait.",
+      }),
       setup: setupSchema.optional(),
       afterStart: afterStartSchema.optional(),
       weights: weightsSchema.optional(),

@@ -1,4 +1,5 @@
 import type { CoreV1Api, CoreV1Event, V1Container, V1ContainerStatus, V1Pod } from "@kubernetes/client-node";
+import { ownContainerName } from "../../../schema/network/setup.ts";
 import type { PodCommand } from "../../../schema/run/spec.ts";
 import { killedExitCode, longRunningStatuses } from "../../../workloads/conductor/pod.ts";
 import { listeningProblem, listSockets } from "./listening.ts";
@@ -40,6 +41,10 @@ const logErrorFixes: readonly (readonly [RegExp, string])[] = [
     "If a file is missing, add it with `files` or to the image; otherwise fix the program's settings.",
   ],
 ];
+
+const failedLookupPattern = /no such host|name or service not known|(failed|unable) to resolve|ENOTFOUND|UnknownHost/i;
+const failedLookupFix =
+  "Its log has a failed lookup: if it resolves the names of its peers only once, set network.waitForPeers: true.";
 
 /** Describes why a container's program is not serving. */
 export interface ProgramFailure {
@@ -114,9 +119,13 @@ export async function describeProgramFailure(
       ? await unreadyRemedy(access, name, spec)
       : logErrorFixes.find(([reason]) => reason.test(log ?? ""))?.[1]) ??
     "Fix its settings.";
+  const lookup = failedLookupPattern.test(log ?? "") && !waitsForPeers(pod) ? ` ${failedLookupFix}` : "";
   const isFirst = container.name === pod.spec?.containers[0]?.name;
-  return `its program (${spec?.image}${isFirst ? "" : ` in container ${container.name}`}) ${found}.${lines}\n  ${advice}`;
+  return `its program (${spec?.image}${isFirst ? "" : ` in container ${container.name}`}) ${found}.${lines}\n  ${advice}${lookup}`;
 }
+
+const waitsForPeers = ({ spec }: V1Pod): boolean =>
+  spec?.initContainers?.some(({ name }) => name === ownContainerName("start")) ?? false;
 
 const containerOf = ({ spec }: V1Pod, { container }: ProgramFailure): V1Container | undefined =>
   [...(spec?.containers ?? []), ...(spec?.initContainers ?? [])].find(({ name }) => name === container.name);

@@ -127,6 +127,11 @@ test("members wait for each other's DNS names only if the network has a `setup` 
   expect(find("Job", "setup")).toBeUndefined();
 });
 
+test("any other network waits for the names of its peers if it asks to", async () => {
+  const { pod } = await rendered({ setup: undefined, waitForPeers: true });
+  expect(pod("member")?.initContainers?.map(({ name }) => name)).toEqual(["orrery-start"]);
+});
+
 describe("a change to a deployed network", () => {
   async function dataChanges(before: object, after: object, isDeployed = (_: Record<string, unknown>) => true) {
     const deployed = parseDeployedObjects((await rendered(before)).objects.filter(isDeployed));

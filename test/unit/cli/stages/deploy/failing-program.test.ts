@@ -50,6 +50,13 @@ test("reports a crash-looping program with its last log lines and a suggested fi
   expect(await textFor("exec /app/run.sh: no such file or directory")).toContain("interpreter");
 });
 
+test("suggests waiting for peers after a failed lookup, unless the pod already does", async () => {
+  const log = "lookup member-1.member on 10.0.0.10:53: no such host";
+  expect(await textFor(log)).toContain("network.waitForPeers: true");
+  const spec = { containers: [{ name: "member", image }], initContainers: [{ name: "orrery-start" }] };
+  expect(await textFor(log, [{ ...pod(5), spec }])).not.toContain("waitForPeers");
+});
+
 test("names the failing container if it is not the pod's first container", async () => {
   const containers = ["execution", "member"].map((name) => ({ name, image }));
   expect(await textFor("", [{ ...pod(5), spec: { containers } }])).toContain(`(${image} in container member) exited`);
