@@ -1,10 +1,11 @@
 /** Chooses the next run of a study with scenarios, and derives a scenario's result from its run. */
+import type { FaultTraits } from "../../schema/faults/definition.ts";
 import { faultKinds, faultTraits } from "../../schema/faults/faults.ts";
 import type { Summary } from "../../schema/results/summary.ts";
 import type { RunFindings } from "../../schema/study/fault-search.ts";
 import { matchesSettings, type StudyRun } from "../../schema/study/record.ts";
 import type { ScenarioTiming } from "../../schema/study/scenario-settings.ts";
-import type { Scenario } from "../../schema/study/scenarios.ts";
+import { type Scenario, timingIn } from "../../schema/study/scenarios.ts";
 import { baselineScenario } from "../../schema/study/standard-scenarios.ts";
 import { conclusion } from "../report/conclusion.ts";
 import { runsLeft } from "./next-run.ts";
@@ -47,18 +48,29 @@ const restartAllowance = { leastMs: 10_000, factor: 1.5 };
 
 /**
  * Returns the times of a scenario's next run. They follow the network: a fault must span several final blocks,
- * and the load must outlast the slowest restart so far. Each invalid run of the scenario adds more load after the fault.
+ * and if it restarts members, the load must outlast the slowest restart so far. Each invalid run of the scenario adds more
+ * load after the fault, unless it has already lengthened the load by showing a slow restart.
  */
 export function nextTimingOf(scenario: Scenario, plan: ScenarioPlan, runs: readonly StudyRun[]): ScenarioTiming {
   const { blockGapMetric: metric = "" } = plan;
   const baseline = runsOfScenario(baselineScenario, runs).find(({ verdict }) => verdict === "pass");
   const measured = Math.ceil((baseline?.record.values[metric] ?? 0) / gapPerScaleMs);
   const scale = Math.max(plan.scale, Math.min(measured, maxMeasuredScale));
-  const restartsMs = runs.flatMap(({ seen }) => seen?.faults.map(restartMsOf) ?? []);
-  const allowanceMs = Math.max(restartAllowance.leastMs, ...restartsMs.map((ms) => restartAllowance.factor * ms));
-  const attempts = 1 + runsOfScenario(scenario.name, runs).filter(({ verdict }) => verdict === "invalid").length;
+  const kind = scenario.standard?.fault?.kind;
+  const { erases, startsLate }: Partial<FaultTraits> = kind === undefined ? {} : faultTraits[kind];
+  const allowanceMs = restartAllowanceMs(erases !== undefined || startsLate ? runs : []);
+  const invalid = runsOfScenario(scenario.name, runs).filter(({ verdict }) => verdict === "invalid");
+  const attempts = 1 + invalid.filter((run) => !hasSlowRestart(run)).length;
   return { scale, afterMs: Math.round(attempts * (allowanceMs + recoveredLoadMs * scale)) };
 }
+
+function restartAllowanceMs(runs: readonly StudyRun[]): number {
+  const restartsMs = runs.flatMap(({ seen }) => seen?.faults.map(restartMsOf) ?? []);
+  return Math.max(restartAllowance.leastMs, ...restartsMs.map((ms) => restartAllowance.factor * ms));
+}
+
+/** Returns true if the allowance for a restart in the run exceeds all the load that followed its fault. */
+const hasSlowRestart = (run: StudyRun): boolean => restartAllowanceMs([run]) > timingIn(run.settings).afterMs;
 
 /** Returns how long members took to restart with their data. A member with an empty disk may need much longer. */
 function restartMsOf({ kind, atMs, backMs, downMs = 0 }: RunFindings["faults"][number]): number {

@@ -254,8 +254,20 @@ describe("a report card", () => {
     }));
     const { faults, workload } = stepOf("minority-partition")?.loaded.experiment ?? {};
     expect(faults).toMatchObject([{ at: 20_000, for: 100_000 }]);
-    expect(workload?.phases.measure).toBe(120_000 + 90_000 + 60_000);
+    expect(workload?.phases.measure).toBe(120_000 + 10_000 + 60_000);
+    expect(stepOf("restart-all")?.loaded.experiment.workload.phases.measure).toBe(20_000 + 90_000 + 60_000);
     expect(studyText(record)).toContain("multiplied by 4");
+  });
+
+  test("repeats a run that was too short for a slow restart with enough load for that restart, not twice as much", async () => {
+    const faults = [{ kind: "kill", whom: "", atMs: 5_000, backMs: 45_000, leaderMs: null }];
+    const { steps } = await simulate(cometbft, (name, attempt) =>
+      name === "restart-one" && attempt === 0
+        ? { verdict: "invalid", seen: { conclusive: true, broken: [], faults } }
+        : undefined,
+    );
+    const restarts = steps.filter(({ settings }) => settings.scenario === "restart-one");
+    expect(restarts.map(({ loaded }) => loaded.experiment.workload.phases.measure)).toEqual([30_000, 80_000]);
   });
 
   test("does not accept a pass whose load ended before the members were back", async () => {
