@@ -24,7 +24,11 @@ const countWithVerb = (count: number, one: string, many?: string): string =>
   `${plural(count, one, many)} ${count === 1 ? "was" : "were"}`;
 
 function passReason(summary: Summary): string {
-  const { properties = [], objectives } = summary;
+  const { properties = [] } = summary;
+  // A lower bound of 0 only lifts a default, and cannot be missed.
+  const objectives = summary.objectives.filter(
+    ({ kind, min, max }) => kind !== "ratio" || min !== 0 || max !== undefined,
+  );
   const namesOf = (wanted: string): string[] => properties.flatMap(({ name, state }) => (state === wanted ? name : []));
   const held = namesOf("held").length;
   const shown = [

@@ -3,10 +3,10 @@ import type { Verdict } from "../../schema/results/summary.ts";
 import type { StudyRecord, StudyRun } from "../../schema/study/record.ts";
 import { timingIn } from "../../schema/study/scenarios.ts";
 import { baselineScenario } from "../../schema/study/standard-scenarios.ts";
-import { formatTenths, plural, upperFirst } from "../report/format.ts";
+import { formatNames, formatTenths, plural, upperFirst } from "../report/format.ts";
 import type { StatusBadge } from "../report/html/markup.ts";
 import { runsLeft } from "./next-run.ts";
-import { hasBrokenBaseline, runsOfScenario } from "./scenario-runs.ts";
+import { hasBrokenBaseline, restartMsOf, runsOfScenario } from "./scenario-runs.ts";
 
 export type ScenarioState = Verdict | "skipped" | "not run";
 
@@ -34,7 +34,7 @@ export function reportCardRows(record: StudyRecord): ReportCardRow[] {
     if (failed === undefined && runsLeft({}, own, repeat) > 0) {
       const result = hasBrokenBaseline(runs, repeat)
         ? `The network must pass ${baselineScenario} first.`
-        : "The study stopped before this scenario was complete; run the same command to continue.";
+        : "The command stopped before this scenario was complete; run the same command to continue.";
       return { ...row, state: "not run", result };
     }
     const run =
@@ -46,13 +46,17 @@ export function reportCardRows(record: StudyRecord): ReportCardRow[] {
 
 /** A shorter time without progress is normal between blocks. */
 const shortestReportedHaltMs = 5_000;
+/** Kubernetes alone can take almost this long to replace a pod. */
+const shortestReportedRestartMs = 20_000;
 
 function resultText(run: StudyRun, all: readonly StudyRun[], { haltMetric = "" }: StudyRecord): string {
   const haltMs = run.record.values[haltMetric] ?? 0;
+  const restartMs = Math.max(0, ...(run.seen?.faults.map(restartMsOf) ?? []));
   const verdicts = all.map(({ verdict }) => verdict);
   return [
     upperFirst((run.conclusion ?? "").replace(/^the run failed because /, "")),
     ...(run.verdict === "pass" && haltMs >= shortestReportedHaltMs ? [`Longest halt: ${formatTenths(haltMs)}.`] : []),
+    ...(restartMs >= shortestReportedRestartMs ? [`The restart took ${formatTenths(restartMs)}.`] : []),
     ...(all.length > 1 ? [`Runs: ${verdicts.join(", ")}.`] : []),
   ].join(" ");
 }
@@ -78,15 +82,24 @@ export function reportCardHeadline(record: StudyRecord): string {
 }
 
 /** Returns sentences on the limits of the card: what its runs cannot see, and by how much their times were scaled. */
-export function reportCardNotes({ runs }: StudyRecord): string[] {
-  // The run without a fault cannot see recovery, but the card can.
-  const withFaults = runs.filter(({ settings }) => settings.scenario !== baselineScenario);
-  const blindSpots = [
-    ...new Set((withFaults.length > 0 ? withFaults : runs).flatMap(({ blindSpots = [] }) => blindSpots)),
-  ];
-  const scale = Math.max(...runs.map(({ settings }) => timingIn(settings).scale));
+export function reportCardNotes(record: StudyRecord): string[] {
+  const scale = Math.max(...record.runs.map(({ settings }) => timingIn(settings).scale));
   return [
-    ...(blindSpots.length > 0 ? [`These runs cannot see ${blindSpots.join("; ")}.`] : []),
+    ...blindSpotNotes(reportCardRows(record).filter(({ state }) => state === "pass")),
     ...(scale > 1 ? [`The times of the standard scenarios were multiplied by ${scale}.`] : []),
   ];
+}
+
+/** Returns one sentence for each set of passed scenarios that have blind spots in common. */
+function blindSpotNotes(passed: readonly ReportCardRow[]): string[] {
+  // The run without a fault cannot see recovery, but the card can.
+  const withFaults = passed.filter(({ name }) => name !== baselineScenario);
+  const rows = withFaults.length > 0 ? withFaults : passed;
+  const subjectOf = (spot: string): string => {
+    const names = rows.flatMap(({ name, run }) => (run?.blindSpots?.includes(spot) ? name : []));
+    if (names.length === rows.length) return "These runs";
+    return `The ${names.length === 1 ? "run" : "runs"} of ${formatNames(names)}`;
+  };
+  const spots = new Set(rows.flatMap(({ run }) => run?.blindSpots ?? []));
+  return [...Map.groupBy(spots, subjectOf)].map(([subject, own]) => `${subject} cannot see ${own.join("; ")}.`);
 }

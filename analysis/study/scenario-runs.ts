@@ -73,7 +73,7 @@ function restartAllowanceMs(runs: readonly StudyRun[]): number {
 const hasSlowRestart = (run: StudyRun): boolean => restartAllowanceMs([run]) > timingIn(run.settings).afterMs;
 
 /** Returns how long members took to restart with their data. A member with an empty disk may need much longer. */
-function restartMsOf({ kind, atMs, backMs, downMs = 0 }: RunFindings["faults"][number]): number {
+export function restartMsOf({ kind, atMs, backMs, downMs = 0 }: RunFindings["faults"][number]): number {
   const keepsData = faultKinds.some((one) => one === kind && faultTraits[one].erases === "memory");
   return !keepsData || atMs === null || backMs === null ? 0 : backMs - atMs - downMs;
 }
@@ -99,6 +99,6 @@ export function scenarioResultOf(
     seen,
     verdict: "invalid",
     against: ["load-after-fault"],
-    conclusion: "the load ended too soon after the fault to show that the network recovers.",
+    conclusion: "the run passed, but the scenario needs more load after the fault to show that the network recovers.",
   };
 }

@@ -11,7 +11,7 @@ export function blindSpotsOf(run: AnalyzedRun, totals: NonNullable<Summary["dura
   // The blocks of a chain show both its history and what each member stores.
   if (run.spec.faults.length === 0 || run.spec.chain !== undefined) return spots;
   if (run.spec.earlierWrites && !totals.earlier?.keys)
-    spots.push("the loss of older data where a run found none from an earlier run");
+    spots.push("the loss of older data: no earlier run had left any in the network");
   if ((totals.members ?? []).length > 1 && mayAnswerFromPeers(run))
     spots.push("whether each member stores the data: the workload has no local read (`mayBeStale`)");
   return spots;

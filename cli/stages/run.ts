@@ -83,6 +83,11 @@ export async function runOnce(
     } catch (error) {
       if (!(error instanceof EnvironmentError)) {
         console.warn(`stack ${stack.name} is kept for diagnosis; \`orrery destroy ${stack.name}\` removes it`);
+        const { kubeconfig, context } = target.connection;
+        const namespace = namespaceOf(loaded.experiment.name);
+        console.info(
+          `for a whole log: kubectl --kubeconfig ${kubeconfig} --context ${context} -n ${namespace} logs POD`,
+        );
       }
       throw error;
     } finally {

@@ -43,7 +43,7 @@ export async function runScenarios(
       const measureMs = scenario.standard
         ? scenarioTimes(scenario.standard, study.base.experiment, timing).measureMs
         : scenario.load(timing).experiment.workload.phases.measure;
-      return { scenario, settings: scenarioRunSettings(scenario, timing), ms: measureMs + overheadMs };
+      return { scenario, settings: scenarioRunSettings(scenario, timing), measureMs, ms: measureMs + overheadMs };
     });
     const [next] = steps;
     if (next === undefined) return runs.record;
@@ -54,7 +54,9 @@ export async function runScenarios(
     const leftMs = steps.reduce((sum, { ms }) => sum + ms, 0);
     const left = `${plural(steps.length, "scenario")} and about ${formatSeconds(leftMs / 1000)} left`;
     const needsNewNetwork = isInterrupted || !canFollow(next.scenario, runs.record.runs.at(-1));
-    await runs.execute(next.settings, `${left}: ${next.scenario.name} (${next.scenario.description})`, needsNewNetwork);
+    const { name, description } = next.scenario;
+    const text = `${left}: ${name}, with ${formatSeconds(next.measureMs / 1000)} of load (${description})`;
+    await runs.execute(next.settings, text, needsNewNetwork);
     isInterrupted = false;
   }
 }

@@ -235,7 +235,8 @@ function readinessFailureOf(
   );
   if (failure === undefined) return undefined;
   const isFinal = lastedMs >= readinessTimeoutMs;
-  const minutes = (isFinal ? readinessTimeoutMs : slowStartMs) / 60_000;
-  const found = `runs, but has not become ready in ${minutes === 1 ? "a minute" : `${minutes} minutes`}: ${failure.message?.trim()}`;
+  const limit = `${readinessTimeoutMs / 60_000} minutes`;
+  const waited = isFinal ? limit : `a minute (the limit is ${limit}; Ctrl-C stops the wait)`;
+  const found = `runs, but has not become ready in ${waited}: ${failure.message?.trim()}`;
   return { container, reason: "Unhealthy", found, state: "unready", isFinal };
 }

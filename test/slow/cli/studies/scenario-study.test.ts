@@ -3,6 +3,7 @@ import { join, resolve } from "node:path";
 import { describe, expect, test } from "vitest";
 import { studyHeadline, studyOutcome, studyText } from "../../../../analysis/study/outcome.ts";
 import { renderStudy } from "../../../../analysis/study/page.ts";
+import { reportCardRows } from "../../../../analysis/study/report-card.ts";
 import { reportCardSuite } from "../../../../analysis/study/report-card-formats.ts";
 import { renderStudyMarkdown } from "../../../../analysis/study/reports.ts";
 import { scenarioResultOf } from "../../../../analysis/study/scenario-runs.ts";
@@ -209,9 +210,10 @@ describe("a report card", () => {
 
   test("states what the scenarios with faults cannot see", async () => {
     const { record } = await simulate(cometbft, (name) => ({
-      blindSpots: [name === "no-fault" ? "recovery" : "state"],
+      blindSpots: [name === "no-fault" ? "recovery" : "state", ...(name === "wipe" ? ["older data"] : [])],
     }));
     expect(studyText(record)).toContain("These runs cannot see state.");
+    expect(studyText(record)).toContain("The run of wipe cannot see older data.");
   });
 
   test("stops if the network fails without a fault", async () => {
@@ -257,6 +259,7 @@ describe("a report card", () => {
     expect(workload?.phases.measure).toBe(120_000 + 10_000 + 60_000);
     expect(stepOf("restart-all")?.loaded.experiment.workload.phases.measure).toBe(20_000 + 90_000 + 60_000);
     expect(studyText(record)).toContain("multiplied by 4");
+    expect(reportCardRows(record)[1]?.result).toContain("The restart took 60 s.");
   });
 
   test("repeats a run that was too short for a slow restart with enough load for that restart, not twice as much", async () => {

@@ -228,3 +228,15 @@ test("the JUnit report has a test case for each property, and no property suite 
   expect(xml).toContain("aa and bb</failure>");
   expect(renderJunit(older)).not.toContain("kv properties");
 });
+
+test("a pass does not count an objective that cannot be missed", () => {
+  const ratio = (min: number): ObjectiveResult => ({
+    metric: "success_ratio",
+    kind: "ratio",
+    min,
+    value: 1,
+    met: true,
+  });
+  const passed: Summary = { ...older, verdict: "pass", properties: [held], objectives: [ratio(0), ratio(0.9)] };
+  expect(conclusion(passed)).toBe("1 property held and 1 objective was met.");
+});

@@ -114,7 +114,7 @@ test("reports the listening address of a program that is still not ready after a
   nowMs += 50_000;
   expect((await pollForTenSeconds()).slice(1)).toEqual([
     expect.stringMatching(
-      /^warning: kv-0 cannot start: its program \(kv:1\) runs, but has not become ready in a minute: .* refused\.?\n {2}\| serving\n.*port 8080 of 127\.0\.0\.1 only.*0\.0\.0\.0/,
+      /^warning: kv-0 cannot start: its program \(kv:1\) runs, but has not become ready in a minute \(the limit is 8 minutes.*\): .* refused\.?\n {2}\| serving\n.*port 8080 of 127\.0\.0\.1 only.*0\.0\.0\.0/,
     ),
   ]);
 });
