@@ -86,9 +86,12 @@ function checkFault(planned: PlannedFault, evidence: FaultEvidence, run: RunExec
   }
 }
 
-/** Returns the target of a fault. The members on a node or in a zone are known only after the fault is injected. */
+/** The members on a node, in a zone, or with a share of a chain's current weight are known only once a fault is injected. */
+const isChosenAtRunTime = (target: PlannedMemberFault["target"]): boolean =>
+  isTopologySelector(target) || "weight" in target;
+
 const targetOf = ({ target }: Pick<PlannedMemberFault, "target">, evidence: FaultEvidence) =>
-  isTopologySelector(target) ? (evidence.target ?? target) : target;
+  isChosenAtRunTime(target) ? (evidence.target ?? target) : target;
 
 /**
  * Returns true if a fault's start time or members are determined at run time, so validation could not rule out an
@@ -97,7 +100,7 @@ const targetOf = ({ target }: Pick<PlannedMemberFault, "target">, evidence: Faul
 const isResolvedAtRunTime = (fault: PlannedFault): boolean =>
   hasUnknownStart(fault.when) ||
   crashPointWaitMs(fault) > 0 ||
-  ("target" in fault && (isTopologySelector(fault.target) || runRolesIn(fault.target).length > 0));
+  ("target" in fault && (isChosenAtRunTime(fault.target) || runRolesIn(fault.target).length > 0));
 
 /** Checks that a fault started within one block of its height. */
 function checkHeight(fault: FaultEvidence, { delay }: BlockEvent, found: CheckFindings): void {
