@@ -12,7 +12,8 @@ const goProgram = z
   .max(300)
   .regex(/^[a-z0-9][a-z0-9.-]*(\/[\w~-]+(\.[\w~-]+)*)*@(v\d+\.\d+\.\d+(-[\w.-]+)?(\+incompatible)?|[0-9a-f]{12,40})$/, {
     error: "a Go program is a package path with an exact version or commit, such as example.com/cmd/node@v1.2.3",
-  });
+  })
+  .meta({ examples: ["example.com/cmd/node@v1.2.3"] });
 const condaPackage = z
   .string()
   .regex(/^[a-z0-9_][a-z0-9_.-]*=\d[\w.]*$/, {

@@ -181,7 +181,11 @@ export async function loadCheck(
   if (scale > maxScale) throw fileInputError("--scale", `${scale} is more than ${maxScale}.`, "Use a lower factor.");
   const load = await experimentLoader(file);
   const locate = (list: string) => ({ path: list === "skip" ? "--skip" : "--only" });
-  const loadWith = (settings: Settings) => load({ ...changes, ...settings });
+  const loadWith = (settings: Settings) => {
+    // Overrides apply in order, and a field that the user also set must not move ahead of its section.
+    const kept = Object.entries(changes).filter(([path]) => !(path in settings));
+    return load({ ...Object.fromEntries(kept), ...settings });
+  };
   const base = loadWith({});
   const scenarios = await loadScenarios({ scenarios: only, skip, folder: ".", locate }, base, loadWith);
   return withScenarios({ name: "check", seed: 1, repeat: 1, scale, base }, scenarios);

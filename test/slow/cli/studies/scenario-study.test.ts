@@ -108,6 +108,11 @@ describe("the standard scenarios", () => {
     expect(await observeIn({ "observe.earlierWrites": "false" })).toMatchObject({ earlierWrites: false });
   });
 
+  test("keep observing replication if an override set it", async () => {
+    const study = await check("kv", { "observe.replication": "{deadline: 5s}" });
+    expect(experimentOf(study, "no-fault").observe.replication).toEqual({ deadline: 35_000 });
+  });
+
   test("require operations to succeed in the second half of a long downtime", async () => {
     const { objectives, workload } = experimentOf(await check("kv", {}, { only: ["long-downtime"] }), "long-downtime");
     expect(workload.arrival).toMatchObject({
