@@ -85,16 +85,16 @@ export function reportCardHeadline(record: StudyRecord): string {
 export function reportCardNotes(record: StudyRecord): string[] {
   const scale = Math.max(...record.runs.map(({ settings }) => timingIn(settings).scale));
   return [
-    ...blindSpotNotes(reportCardRows(record).filter(({ state }) => state === "pass")),
+    ...blindSpotNotes(reportCardRows(record).filter(({ run }) => run !== undefined)),
     ...(scale > 1 ? [`The times of the standard scenarios were multiplied by ${scale}.`] : []),
   ];
 }
 
 /** Returns one sentence for each set of passed scenarios that have blind spots in common. */
-function blindSpotNotes(passed: readonly ReportCardRow[]): string[] {
+function blindSpotNotes(decided: readonly ReportCardRow[]): string[] {
   // The run without a fault cannot see recovery, but the card can.
-  const withFaults = passed.filter(({ name }) => name !== baselineScenario);
-  const rows = withFaults.length > 0 ? withFaults : passed;
+  const withFaults = decided.filter(({ name }) => name !== baselineScenario);
+  const rows = (withFaults.length > 0 ? withFaults : decided).filter(({ state }) => state === "pass");
   const subjectOf = (spot: string): string => {
     const names = rows.flatMap(({ name, run }) => (run?.blindSpots?.includes(spot) ? name : []));
     if (names.length === rows.length) return "These runs";

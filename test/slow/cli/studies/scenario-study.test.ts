@@ -221,6 +221,13 @@ describe("a report card", () => {
     expect(studyText(record)).toContain("The run of wipe cannot see older data.");
   });
 
+  test("does not claim to have no faults if all scenarios with a fault failed", async () => {
+    const { record } = await simulate(cometbft, (name) =>
+      name === "no-fault" ? { blindSpots: ["recovery"] } : failed,
+    );
+    expect(studyText(record)).not.toContain("cannot see");
+  });
+
   test("stops if the network fails without a fault", async () => {
     const { record, steps } = await simulate(cometbft, () => failed);
     expect(steps).toHaveLength(1);
