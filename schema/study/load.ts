@@ -134,7 +134,7 @@ async function loadStudyDocument(
     if (Object.keys(controlChanges).length > 0) validateControl(study, base, base, document);
     const locate = (list: string) => ({ at: document.locate([list]) ?? file, path: list });
     const selection = { scenarios: study.scenarios, skip: study.skip ?? [], folder: dirname(file), locate };
-    const scenarios = await loadScenarios(selection, base, experimentWith);
+    const scenarios = await loadScenarios(selection, base, load);
     return withScenarios(
       { name, seed: study.seed, repeat: study.repeat ?? 1, scale: study.scale ?? 1, base },
       scenarios,
@@ -181,13 +181,8 @@ export async function loadCheck(
   if (scale > maxScale) throw fileInputError("--scale", `${scale} is more than ${maxScale}.`, "Use a lower factor.");
   const load = await experimentLoader(file);
   const locate = (list: string) => ({ path: list === "skip" ? "--skip" : "--only" });
-  const loadWith = (settings: Settings) => {
-    // Overrides apply in order, and a field that the user also set must not move ahead of its section.
-    const kept = Object.entries(changes).filter(([path]) => !(path in settings));
-    return load({ ...Object.fromEntries(kept), ...settings });
-  };
-  const base = loadWith({});
-  const scenarios = await loadScenarios({ scenarios: only, skip, folder: ".", locate }, base, loadWith);
+  const base = load(changes);
+  const scenarios = await loadScenarios({ scenarios: only, skip, folder: ".", locate }, base, load);
   return withScenarios({ name: "check", seed: 1, repeat: 1, scale, base }, scenarios);
 }
 

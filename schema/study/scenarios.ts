@@ -44,14 +44,19 @@ const isPath = (entry: string): boolean => /[./]/.test(entry);
  * Loads and validates the selected scenarios. If any standard scenario is selected, all are returned, and the others are
  * marked as skipped. A report card therefore always shows what it does not cover.
  *
- * @param loadWith Loads the experiment with overrides in addition to those of `base`
+ * @param load Loads the experiment of `base` with other overrides
  * @throws InputError
  */
 export async function loadScenarios(
   { scenarios, skip, folder, locate }: ScenarioSelection,
   base: LoadedExperiment,
-  loadWith: (settings: Settings) => LoadedExperiment,
+  load: (changes: Changes) => LoadedExperiment,
 ): Promise<Scenario[]> {
+  const loadWith = (settings: Settings) => {
+    // Overrides apply in order, and a field that the user also set must not move ahead of its section.
+    const kept = Object.entries(base.changes).filter(([path]) => !(path in settings));
+    return load({ ...Object.fromEntries(kept), ...settings });
+  };
   const names = scenarios.filter((entry) => !isPath(entry));
   const standard = names.length === 0 ? [] : loadStandardScenarios(base, loadWith);
   const known = standard.map(({ name }) => name);

@@ -110,7 +110,11 @@ describe("the standard scenarios", () => {
 
   test("keep observing replication if an override set it", async () => {
     const study = await check("kv", { "observe.replication": "{deadline: 5s}" });
-    expect(experimentOf(study, "no-fault").observe.replication).toEqual({ deadline: 35_000 });
+    const file = join(await temporaryFolder(), "card.yaml");
+    const fields = `experiment: ${resolve("examples/kv.yaml")}, set: {observe.replication: {deadline: 5s}}`;
+    await writeFile(file, `{schema: orrery/study/v1, ${fields}, scenarios: [standard]}`);
+    for (const one of [study, await loadStudy(file)])
+      expect(experimentOf(one, "no-fault").observe.replication).toEqual({ deadline: 35_000 });
   });
 
   test("require operations to succeed in the second half of a long downtime", async () => {
