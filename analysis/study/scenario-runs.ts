@@ -7,6 +7,7 @@ import { matchesSettings, type StudyRun } from "../../schema/study/record.ts";
 import type { ScenarioTiming } from "../../schema/study/scenario-settings.ts";
 import { type Scenario, timingIn } from "../../schema/study/scenarios.ts";
 import { baselineScenario } from "../../schema/study/standard-scenarios.ts";
+import { mainReason } from "../report/advice.ts";
 import { conclusion } from "../report/conclusion.ts";
 import { runsLeft } from "./next-run.ts";
 
@@ -78,6 +79,12 @@ export function restartMsOf({ kind, atMs, backMs, downMs = 0 }: RunFindings["fau
   return !keepsData || atMs === null || backMs === null ? 0 : backMs - atMs - downMs;
 }
 
+/** A run's conclusion omits a long reason for an invalid verdict. A card has no other place for it, so a row quotes it. */
+function rowConclusion(summary: Summary): string {
+  const reason = summary.verdict === "invalid" ? mainReason(summary) : undefined;
+  return reason?.text ?? conclusion(summary);
+}
+
 /** A shorter load after the fault cannot show that the network works again. */
 const leastLoadAfterFaultMs = 5_000;
 
@@ -90,7 +97,10 @@ export function scenarioResultOf(
   seen: RunFindings,
   isStandard: boolean,
 ): Pick<StudyRun, "conclusion" | "blindSpots"> & Partial<Pick<StudyRun, "seen" | "verdict" | "against">> {
-  const result = { conclusion: conclusion(summary), ...(summary.blind_spots && { blindSpots: summary.blind_spots }) };
+  const result = {
+    conclusion: rowConclusion(summary),
+    ...(summary.blind_spots && { blindSpots: summary.blind_spots }),
+  };
   if (!isStandard) return result;
   const latestMs = (summary.phases?.measure_ms ?? 0) - leastLoadAfterFaultMs;
   const isConclusive = seen.conclusive && seen.faults.every(({ backMs }) => backMs !== null && backMs <= latestMs);

@@ -303,6 +303,14 @@ describe("a report card", () => {
     ]);
     expect(verdictWith(null, false)).toBe("pass");
   });
+
+  test("quotes why a run is invalid, even if the reason is too long for the run's conclusion", async () => {
+    const { summary } = await analyseSimulatedRun();
+    const text = `Fault 1 (power) was not applied: volume pvc-${"0".repeat(60)} is a folder of a shared file system.`;
+    const reasons = [{ check: "faults", text, fix: "Use block volumes." }];
+    const seen = { conclusive: false, broken: [], faults: [] };
+    expect(scenarioResultOf({ ...summary, verdict: "invalid", reasons }, seen, true).conclusion).toBe(text);
+  });
 });
 
 describe("a study file with scenarios", () => {
