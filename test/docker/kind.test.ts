@@ -98,6 +98,13 @@ describeWithDocker("kind", () => {
     expect(await pageStatus(fixture, controlPlane, `unknown.${domain}`)).toBe("404");
   });
 
+  test("a report card skips the power failure, because the volumes are folders", async () => {
+    const file = await write("card", kv("card", { measure: "20s" }));
+    const results = join(fixture.folder, "results");
+    const card = await succeed(["check", file, "--only", "power-failure", "--results", results, ...options]);
+    expect(card.replaceAll(/\s+/g, " ")).toMatch(/skipped power-failure .*volumes of \S+ are folders/);
+  });
+
   test("every kind of fault except a power failure is applied, and faults can select members by zone and by node", async () => {
     const file = await write("all", allFaults);
     const mesh = await write("mesh", rewiredMesh);

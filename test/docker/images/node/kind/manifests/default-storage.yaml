@@ -53,6 +53,7 @@ metadata:
   name: standard
   annotations:
     storageclass.kubernetes.io/is-default-class: "true"
-provisioner: orrery.dev/test
+# Orrery recognizes directory-backed volumes by this name, as it does with kind's rancher.io/local-path.
+provisioner: orrery.dev/local-path
 volumeBindingMode: WaitForFirstConsumer
 reclaimPolicy: Delete
