@@ -53,8 +53,13 @@ describe.skipIf(!cluster.available)("members of a kv network", () => {
   const settled = async (count: number) => {
     const isSettled = (state: MembersState) => state.members.length === count && state.change === null;
     await eventually(`${count} members`, members, isSettled);
-    const pods = async () => (await config.makeApiClient(AppsV1Api).readNamespacedStatefulSet(set)).status?.replicas;
-    await eventually(`${count} pods`, pods, (found) => found === count);
+    // A majority completes the change. Each other member refuses requests, and is not ready, until it has learned of it.
+    const status = async () => (await config.makeApiClient(AppsV1Api).readNamespacedStatefulSet(set)).status;
+    await eventually(
+      `${count} ready pods`,
+      status,
+      (found) => found?.replicas === count && found.readyReplicas === count,
+    );
   };
   const set = { namespace, name: "kv" };
   /** Reads the key from a member. Retries on status 400, which the API server returns until it knows the pod's IP. */
