@@ -2,6 +2,7 @@ import type { BuiltInViolationKind, RegisteredChecker } from "../schema/checkers
 import type { Experiment } from "../schema/experiment.ts";
 import type { LogLine } from "../schema/logs/log-format.ts";
 import type { Objective } from "../schema/objectives/objectives.ts";
+import type { NodeIncident } from "../schema/results/node-incidents.ts";
 import type { ConductorResult } from "../schema/results/run-files.ts";
 import type { PropertyResult } from "../schema/results/summary.ts";
 import type { MetricsFile } from "../schema/results/telemetry-files.ts";
@@ -32,6 +33,8 @@ export interface MeasuredRun extends RunExecution {
   readonly logged: readonly MatchingLines[];
   /** The first log lines in which a shell or a supervisor reports a crash. */
   readonly crashReports: readonly LogLine[];
+  /** The failures of nodes that hosted pods of the experiment. */
+  readonly nodeIncidents: readonly NodeIncident[];
   /** The start of the run, in epoch milliseconds on the conductor's clock. */
   readonly startAtMs: number;
   /** The start of the measure phase, in epoch milliseconds on the conductor's clock. */

@@ -102,6 +102,7 @@ async function measureRun(data: RunData): Promise<CompleteRun | null> {
     observed: data.observed,
     logged: data.logged,
     crashReports: data.crashReports,
+    nodeIncidents: data.environment?.nodeIncidents ?? [],
     startAtMs,
     measureFromMs,
     objectives: experiment.objectives,

@@ -69,11 +69,16 @@ export const chain: BuiltInChecker<ChainObservations | null> = {
       max: 0,
       strict: true,
     },
-    "stalled-chain": { description: "The chain stopped finalizing blocks.", property: "recovery" },
+    "stalled-chain": {
+      description: "The chain stopped finalizing blocks.",
+      property: "recovery",
+      needsHealthyCluster: true,
+    },
     "silent-validator": {
       description: "A validator stopped taking part.",
       property: "participation",
       sharesName: true,
+      needsHealthyCluster: true,
     },
     "double-signing": {
       description: "An honest validator signed conflicting votes.",
@@ -91,6 +96,7 @@ export const chain: BuiltInChecker<ChainObservations | null> = {
       property: "catch-up",
       metric: "stuck_members",
       max: 0,
+      needsHealthyCluster: true,
     },
     "lost-entries": {
       description: "The log lost acknowledged entries.",
@@ -103,6 +109,7 @@ export const chain: BuiltInChecker<ChainObservations | null> = {
       property: "inclusion",
       metric: "lost_transactions",
       max: 0,
+      needsHealthyCluster: true,
     },
     "duplicate-transaction": {
       description: "A transaction that was sent once is in the final chain twice.",

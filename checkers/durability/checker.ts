@@ -42,6 +42,7 @@ export const durability: BuiltInChecker = {
       property: "convergence",
       metric: "missing_writes",
       max: 0,
+      needsHealthyCluster: true,
     },
   },
   judgedOperations: ({ subject }, { judged }) =>

@@ -16,7 +16,11 @@ export const historyReplay: BuiltInChecker = {
   properties: { replay: { title: "A node with an empty volume syncs the same history" } },
   metrics: {},
   violations: {
-    "failed-replay": { description: "A new node did not reach the same blocks and state.", property: "replay" },
+    "failed-replay": {
+      description: "A new node did not reach the same blocks and state.",
+      property: "replay",
+      needsHealthyCluster: true,
+    },
   },
   problems: ({ network }, { members, groups }) => {
     const path = "network.chain.replay";

@@ -15,22 +15,34 @@ export const serviceRecovery: BuiltInChecker = {
   },
   metrics: {},
   violations: {
-    "no-recovery": { description: "An operation did not succeed again.", property: "service" },
-    "no-leader": { description: "Members did not agree on a leader again.", property: "leadership", sharesName: true },
+    "no-recovery": {
+      description: "An operation did not succeed again.",
+      property: "service",
+      needsHealthyCluster: true,
+    },
+    "no-leader": {
+      description: "Members did not agree on a leader again.",
+      property: "leadership",
+      sharesName: true,
+      needsHealthyCluster: true,
+    },
     "growing-staleness": {
       description: "A replica fell further and further behind.",
       property: "freshness",
       sharesName: true,
+      needsHealthyCluster: true,
     },
     "failed-upgrade": {
       description: "A new version did not start on the data of its member.",
       property: "upgrade",
       sharesName: true,
+      needsHealthyCluster: true,
     },
     "unready-container": {
       description: "A container did not become ready again.",
       property: "readiness",
       sharesName: true,
+      needsHealthyCluster: true,
     },
   },
   isRequiredBySearch: true,

@@ -1,11 +1,11 @@
 import type { EvidenceGap, Violation } from "../../analysis/checkers/judgement.ts";
+import { undisturbedFix } from "../../analysis/checkers/outside-disturbance.ts";
 import { haltingStolenShare, wasShortOfCpu } from "../../analysis/checks/cpu-starvation.ts";
 import type { MeasuredRun } from "../../analysis/measured-run.ts";
-import { podChanges } from "../../schema/results/pod-changes.ts";
 
 export const fixes = {
   quieter: "Run again on a machine with more free CPU, or with fewer members.",
-  undisturbed: "Run again when the cluster is healthy and nothing else changes the network's pods or links.",
+  undisturbed: undisturbedFix,
   longer:
     "Let the faults start later and end earlier, measure longer, or raise the rate. If the network only needs more time, increase `recover`.",
   expected: "If this response is normal, accept it with the operation's `ok`. Otherwise, read the members' logs.",
@@ -35,18 +35,13 @@ export interface Finding {
 const lastSupplyMs = 10_000;
 
 /**
- * Reports damage as a violation, or as unknown if the machine or the cluster may have caused it. A violation would
+ * Reports damage as a violation, or as unknown if the machine or a link fault may have caused it. A violation would
  * override the validity checks that detect such causes.
  */
 export function reportDamage(run: MeasuredRun, kind: string, { text, sinceMs, untilMs }: Damage): Finding {
   const loadEndMs = run.measureFromMs + run.spec.phases.measureMs;
   if (wasShortOfCpu(run, Math.min(sinceMs, loadEndMs - lastSupplyMs), untilMs, haltingStolenShare))
     return { unknown: { text: `${text}, but the machine was short of CPU.`, fix: fixes.quieter, machine: true } };
-  const change = podChanges(run).find(({ by, atMs }) => by === "others" && atMs <= untilMs);
-  if (change !== undefined)
-    return {
-      unknown: { text: `${text}, but pod ${change.pod} was disturbed: ${change.what}.`, fix: fixes.undisturbed },
-    };
   if (run.conductor.network?.undisturbed === false)
     return { unknown: { text: `${text}, but not all links were confirmed to be restored.`, fix: fixes.undisturbed } };
   return { violation: { kind, text, cause: text, atMs: Math.round(sinceMs - run.measureFromMs) } };

@@ -47,6 +47,8 @@ export interface BuiltInViolationKind extends Omit<ViolationKind, "metric"> {
   readonly metric?: string;
   /** Custom checkers may use the same name, as they could before this kind was added. */
   readonly sharesName?: true;
+  /** A correct network can show this violation if a node fails or a pod is removed from outside the experiment. */
+  readonly needsHealthyCluster?: true;
 }
 
 /** A checker in the registry. Only built-in checkers use the members that {@link CheckerDefinition} lacks. */

@@ -68,6 +68,25 @@ test("a node failure makes the run invalid even if the objectives were met, and 
   expect(text).not.toContain("busy");
 });
 
+test("an outage after a node failure makes the run invalid, and the same outage without one fails it", async () => {
+  const outage: RunOptions = {
+    killAtMs: 4_000,
+    measureMs: 45_000,
+    ratePerSecond: 40,
+    outage: { fromMs: 4_000, forMs: 600_000, manner: "refused" },
+  };
+  const serviceOf = async (environment: Partial<Environment>) => {
+    const { verdict, properties } = (await analyseScenario({ environment }, outage)).summary;
+    return { verdict, ...properties?.find(({ name }) => name === "service") };
+  };
+  expect(await serviceOf({})).toMatchObject({ verdict: "fail", state: "violated" });
+  expect(await serviceOf({ nodeIncidents: [incident] })).toMatchObject({
+    verdict: "invalid",
+    state: "unknown",
+    text: expect.stringContaining(", but node n1, which runs kv-1, became NotReady"),
+  });
+});
+
 test("a run that was aborted during the warm-up reports only the cause and has no metrics", async () => {
   const { summary } = await analyseScenario(
     { conductor: { endedInWarmUp: "node n1 failed", faults: [] } },
