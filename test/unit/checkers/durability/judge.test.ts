@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import type { WorkerResult } from "../../../../schema/results/run-files.ts";
 import { analyseSimulatedRun, asSystem, statesOf } from "../../../support/results/analysed-run.ts";
+import { podRecord } from "../../../support/results/conductor-results.ts";
 import type { RunOptions } from "../../../support/results/results.ts";
 import { changeOperations, durability, firstWorker } from "../../../support/results/run-edits.ts";
 
@@ -197,19 +198,25 @@ describe("a pod in an additional group that is included in the read-back", () =>
       endpoint.ordinal === 2 ? { ...endpoint, group: "cache", groupOrdinal: 0, pod: "member-cache-0" } : endpoint,
     ),
   });
+  const editConductor: RunOptions["editConductor"] = (conductor) => ({
+    ...conductor,
+    members: { pods: ["kv-0", "kv-1", "member-cache-0"].map((pod) => podRecord(pod)) },
+  });
+  const inGroup = { editSpec, editConductor };
 
   test("is named in the violation if it lacks writes", async () => {
     const withMissingWrites = editReadBack(({ members = [] }) => ({
       missing: 4,
       members: members.map((member) => ({ ...member, lacks: member.ordinal === 2 ? 4 : 0 })),
     }));
-    const { summary } = await run({ editSpec, editWorker: firstWorker(withMissingWrites) });
+    const { summary } = await run({ ...inGroup, editWorker: firstWorker(withMissingWrites) });
     expect(summary.checkers?.[0]?.violations).toMatchObject([
       { cause: expect.stringMatching(/missing at member-cache-0$/) },
     ]);
   });
 
   test("prevents a pass if it served the load but returned no keys", async () => {
-    expect(await states({ editSpec, editWorker: withSilentMembers(2) })).toMatchObject({ verdict: "invalid" });
+    expect(await states(inGroup)).toMatchObject({ verdict: "pass" });
+    expect(await states({ ...inGroup, editWorker: withSilentMembers(2) })).toMatchObject({ verdict: "invalid" });
   });
 });
