@@ -16,12 +16,13 @@ interface SqlOptions extends ResultsOptions {
   readonly csv?: boolean;
 }
 
-const help = `
-Tables: ${Object.entries(sqlTables())
+/** Returns the help text. The tables depend on the registered checkers, so it is not built when the module loads. */
+const helpText = (): string => `
+Tables:${Object.entries(sqlTables())
   .map(([name, { columns }]) => `\n  ${name}(${columns.map((column) => column.name).join(", ")})`)
   .join("")}
 
-Predefined queries: ${Object.entries(namedQueries)
+Predefined queries:${Object.entries(namedQueries)
   .map(([name, { description }]) => `\n  ${name}  ${description}`)
   .join("")}
 
@@ -40,7 +41,7 @@ export const command = new Command()
   )
   .addOption(new Option("--csv", "print the rows as CSV (RFC 4180)").conflicts("json"))
   .option("--json", "print the rows as JSON")
-  .addHelpText("after", help)
+  .addHelpText("after", helpText)
   .action(async (args: string[], options: SqlOptions) => {
     const session = openSession(options);
     const { runs, sql } = parseArguments(args, options.query);
