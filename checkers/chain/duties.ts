@@ -35,6 +35,8 @@ export interface DutyTimes {
   readonly loadEndMs: number;
   /** The smallest voting weight divided by the mean weight. A light validator proposes less often. */
   readonly lightestWeight?: number;
+  /** True while the recorder can wait for further blocks. */
+  readonly expectsBlocks?: boolean;
 }
 
 /** Commits omit slow votes, so a working validator is assumed to sign at most this share of the blocks. */
@@ -82,8 +84,10 @@ export function overdueDuties(blocks: readonly SignedBlock[], times: DutyTimes):
   const afterFaults = Number.isFinite(times.faultsEndMs) ? countUntil(times.faultsEndMs) + 1 : 0;
   const duringLoad = countUntil(times.loadEndMs);
   const hasSigners = signed.size > 0;
+  // Two turns to propose can span much of the load. If they are the only evidence, the blocks after the load count too.
+  const lastChance = hasSigners ? duringLoad : times.expectsBlocks ? Number.POSITIVE_INFINITY : blocks.length;
   const overdue = (validator: string, duty: OverdueDuty["duty"], last: number, share: number): OverdueDuty[] => {
-    if (last >= afterFaults && last >= duringLoad - overdueTurns / share) return [];
+    if (last >= afterFaults && last >= Math.min(duringLoad, lastChance - overdueTurns / share)) return [];
     const missed = blocks.slice(Math.max(last + 1, afterFaults));
     const isSecondary = duty === "propose" && hasSigners;
     return [{ validator, duty, last: blocks[last], missed, chance: (1 - share) ** missed.length, isSecondary }];

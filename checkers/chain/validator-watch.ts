@@ -12,8 +12,8 @@ import { ValidatorSetWatch } from "./validator-sets.ts";
 
 /** The number of times that a member is asked for its validator. */
 const maxIdentityAttempts = 5;
-/** After this time without a block, further turns to propose are not awaited if the signatures are complete. */
-const idleMs = 10_000;
+/** A chain is idle once it has had no block for this time and for this many of its mean block intervals. */
+const idle = { ms: 10_000, intervals: 3 };
 
 type BlockId = { readonly height: number; readonly hash: string };
 
@@ -83,14 +83,14 @@ export class ValidatorWatch {
    */
   awaitsValidator(
     isFinal: (block: BlockId) => boolean,
-    times: DutyTimes & { readonly nowMs: number },
+    { nowMs, ...ends }: DutyTimes & { readonly nowMs: number },
     { endpoints, faults }: Pick<RunSpec, "endpoints" | "faults">,
   ): boolean {
     const mayChangeSet = faults.some((fault) => "request" in fault);
     const excused = exemptValidators(endpoints, this.identities);
     const members = endpoints.filter((pod) => !isGroupPod(pod) && !isTwinCopy(pod)).length;
     const blocks = [...this.#blocks.values()].filter(isFinal).sort((one, other) => one.height - other.height);
-    const isIdle = times.nowMs - (blocks.at(-1)?.atMs ?? 0) > idleMs;
+    const times = { ...ends, expectsBlocks: !isIdle(blocks, nowMs) };
     const { sets } = this;
     if (sets !== undefined && sets.height < (blocks.at(-1)?.height ?? 0) - 1) return true;
     const named = memberValidators(withoutGroupPods(endpoints).length, this.identities);
@@ -100,7 +100,7 @@ export class ValidatorWatch {
           ({ validator }) => !hasLeftByDesign(validator, blocks, mayChangeSet),
         );
     const awaited = duties.filter(
-      ({ validator, isSecondary }) => !(isSecondary && isIdle) && !excused.names.includes(validator),
+      ({ validator, isSecondary }) => (times.expectsBlocks || !isSecondary) && !excused.names.includes(validator),
     );
     return new Set(awaited.map(({ validator }) => validator)).size > excused.unnamed;
   }
@@ -111,6 +111,12 @@ export class ValidatorWatch {
     this.#lists.set(text, list);
     return list;
   }
+}
+
+function isIdle(blocks: readonly SignedBlock[], nowMs: number): boolean {
+  const lastMs = blocks.at(-1)?.atMs ?? 0;
+  const intervalMs = (lastMs - (blocks[0]?.atMs ?? 0)) / Math.max(1, blocks.length - 1);
+  return nowMs - lastMs > Math.max(idle.ms, idle.intervals * intervalMs);
 }
 
 /** Returns the validators that have a twin or that the experiment removes. They may be silent or sign twice. */

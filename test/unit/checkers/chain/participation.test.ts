@@ -82,6 +82,29 @@ test("a leader that loses its role is not silent", async () => {
   expect([verdict, texts.participation]).toEqual(["pass", expect.stringContaining("the proposer does not rotate")]);
 });
 
+describe("a chain that names only its proposers", () => {
+  const proposedBy = (names: string[], height: number) => ({ proposer: names[height % names.length] });
+  /** The load ends at height 18, so the last turn of v3 is among its last three blocks. */
+  const v3StopsLate = (height: number) => proposedBy(height <= 15 ? all : without("v3"), height);
+  const everySecond = { blockMs: 1_000 };
+
+  test("does not pass if a validator stops proposing within the last two turns of the load", async () => {
+    const { verdict, texts } = await judge(v3StopsLate, everySecond);
+    expect([verdict, texts.participation]).toEqual(["fail", expect.stringContaining("member-3 did not propose")]);
+  });
+
+  test("passes once every validator has proposed after the load", async () => {
+    const { verdict, texts } = await judge((height) => proposedBy(all, height), everySecond);
+    expect([verdict, texts.participation]).toEqual(["pass", "4 validators proposed at the end of the load"]);
+  });
+
+  test("passes on the last turns of the load if it produces no block without transactions", async () => {
+    const heightAt = (ms: number) => 5 + Math.floor(Math.min(ms, 13_000) / 1_000);
+    const { verdict } = await judge((height) => proposedBy(all, height), { ...everySecond, heightAt });
+    expect(verdict).toBe("pass");
+  });
+});
+
 describe("a validator that leaves the set", () => {
   const leavesAt = (leaveHeight: number) => (height: number) => ({
     ...v3FallsSilent(height),
