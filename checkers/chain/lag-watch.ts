@@ -62,12 +62,15 @@ export class LagWatch {
     const lag = this.#lagOf(member);
     this.#recent.push({ ...highest, atMs });
     while ((this.#recent[1]?.atMs ?? atMs) <= atMs - this.#slackMs) this.#recent.shift();
-    if (member.state === "ok" || member.state === "no-final") lag.answeredAtMs = atMs;
+    const hasHead = member.state === "ok" || member.state === "no-final";
+    if (hasHead) lag.answeredAtMs = atMs;
     const half = Math.floor((2 * (atMs - this.#startMs)) / this.#baselineMs);
     for (const kind of this.#kinds) {
       const usual = lag.usual[kind];
-      if ((half === 0 || half === 1) && member.state === "ok")
-        usual[half] = Math.max(usual[half], highest[kind] - member[kind]);
+      // Until a member has a final block, the lag of its head stands for both kinds.
+      const measured = member.state === "ok" ? kind : "head";
+      if ((half === 0 || half === 1) && hasHead)
+        usual[half] = Math.max(usual[half], highest[measured] - member[measured]);
       const lagsBy = (ms: number, factor: number): boolean => {
         const earlier = this.#recent.findLast((heights) => heights.atMs <= atMs - ms) ?? highest;
         return half > 1 && Math.min(earlier[kind], highest[kind]) - member[kind] > factor * Math.min(...usual);

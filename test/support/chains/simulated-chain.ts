@@ -134,8 +134,10 @@ export function healthyChain(seed: number): SimulatedChain {
   );
   const traits = Array.from({ length: chain.members }, (_, member) => {
     const downMs = member > 0 && random() < 0.5 ? oneOf(-1, between(1_000, 7_000)) : Number.POSITIVE_INFINITY;
+    // A lag of over 2 s is healthy only in a member that had it during the whole first third of the load.
+    const maxDelayMs = downMs > loadFromMs + (loadToMs - loadFromMs) / 3 ? 3_000 : 1_000;
     return {
-      delayMs: oneOf(0, 100, member === 0 ? 0 : 3_000),
+      delayMs: oneOf(0, 100, member === 0 ? 0 : maxDelayMs),
       latencyMs: oneOf(0, 0, 20, member === 0 ? 0 : 90),
       downMs,
       upMs: downMs + between(300, 5_000),

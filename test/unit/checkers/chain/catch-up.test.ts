@@ -31,6 +31,13 @@ test.each([
   expect([verdict, texts["catch-up"]]).toEqual(["fail", expect.stringContaining("member-3 never caught up")]);
 });
 
+test("a member that is always 3 s behind passes, even if it has no final block at the start of the load", async () => {
+  const chain = plainChain({ depth: 6, reportsFinal: true }, 0);
+  chain.view = (member, ms) => ({ head: chain.heightAt(member === 3 ? ms - 3_000 : ms) });
+  const { verdict, texts } = await judgeSimulated(chain);
+  expect(verdict, JSON.stringify(texts)).toBe("pass");
+});
+
 test("a member that is still gaining when the wait ends makes the run invalid", async () => {
   const { verdict, texts } = await judgeDelayed((ms) => Math.min(ms, Math.max(6_000, 6_000 + 1.2 * (ms - 18_000))));
   expect([verdict, texts["catch-up"]]).toEqual(["invalid", expect.stringContaining("still catching up")]);
