@@ -74,7 +74,8 @@ function randomScenario(seed: number): {
       operations,
       keys: pick(1, 2, 8, 50, 400, 5_000),
       workers: pick(1, 2, 3),
-      measureMs: 4_000,
+      // The killed member is ready after 4.7 s. The simulation sends no probes, so the load must outlast that.
+      measureMs: hasFault ? 7_000 : 4_000,
       arrival: pick({ ratePerSecond: 40 }, { ratePerSecond: 120 }, { ratePerSecond: 300 }, { users: 6 }),
       killAtMs: hasFault ? 1_500 : null,
       mayBeStale: random.next() < 0.3,
