@@ -24,7 +24,11 @@ network:
       --mine --miner.gaslimit $GAS_LIMIT --miner.etherbase $(cat /setup/member/signer)
   ports: { rpc: 8545, p2p: 30303 }
   volume: { path: /data }
-  chain: { preset: evm, final: { depth: 6 } }
+  chain:
+    preset: evm
+    final: { depth: 6 }
+    # Clique blocks do not list the signers, so only this request reveals one that never seals a block.
+    validator: { post: /, json: { jsonrpc: "2.0", id: 1, method: eth_coinbase, params: [] }, id: json.result }
 workload:
   operations: { transfer: 8, token_transfer: 1, call: 1 }
   arrival: { rate: 20/s }

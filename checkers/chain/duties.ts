@@ -75,8 +75,30 @@ export function appearances(blocks: readonly SignedBlock[], namesIn: (block: Sig
 
 export const proposerIn = ({ proposer }: SignedBlock): string[] => (proposer === undefined ? [] : [proposer]);
 
-/** Returns the duties that no block after the last fault and near the end of the load has shown to be fulfilled. */
-export function overdueDuties(blocks: readonly SignedBlock[], times: DutyTimes): OverdueDuty[] {
+/** Returns the validators that signed or proposed a block. */
+export const activeValidators = (blocks: readonly SignedBlock[]): Set<string> =>
+  new Set(blocks.flatMap((block) => [...proposerIn(block), ...block.signers]));
+
+/**
+ * Returns the validators that the members reported, as a substitute for a validator set that the blocks do not show.
+ * If none of them is in a block, the members and the blocks use different names, and the result is empty.
+ */
+export function reportedSet(blocks: readonly SignedBlock[], reported: readonly string[]): string[] {
+  if (blocks.some(({ validators }) => validators !== undefined)) return [];
+  const active = activeValidators(blocks);
+  return reported.some((validator) => active.has(validator)) ? [...new Set(reported)] : [];
+}
+
+/**
+ * Returns the duties that no block after the last fault and near the end of the load has shown to be fulfilled.
+ *
+ * @param reported The result of {@link reportedSet}
+ */
+export function overdueDuties(
+  blocks: readonly SignedBlock[],
+  times: DutyTimes,
+  reported: readonly string[] = [],
+): OverdueDuty[] {
   const signed = appearances(blocks, ({ signers }) => signers);
   const proposed = appearances(blocks, proposerIn);
   const countUntil = (atMs: number): number => blocks.findLastIndex((block) => block.atMs <= atMs) + 1;
@@ -94,7 +116,7 @@ export function overdueDuties(blocks: readonly SignedBlock[], times: DutyTimes):
   };
 
   const named = appearances(blocks, ({ validators = [] }) => validators.filter((name) => name !== ""));
-  const signers = hasSigners ? new Set([...signed.keys(), ...proposed.keys(), ...named.keys()]) : [];
+  const signers = hasSigners ? new Set([...signed.keys(), ...proposed.keys(), ...named.keys(), ...reported]) : [];
   const signing = [...signers].flatMap((validator) => {
     const indexes = signed.get(validator) ?? [];
     const last = indexes.at(-1) ?? -1;
@@ -103,14 +125,17 @@ export function overdueDuties(blocks: readonly SignedBlock[], times: DutyTimes):
     const streaks = missedStreaks(validator, blocks, indexes, times.faultsEndMs);
     return (streaks[0]?.streaks ?? 0) >= minRelapses || silence.length === 0 ? streaks : silence;
   });
-  const proposing = (proposersRotate(blocks) ? [...proposed] : []).flatMap(([validator, indexes]) => {
-    const last = indexes.at(-1) ?? 0;
+  const proposers = new Set([...proposed.keys(), ...(hasSigners ? [] : reported)]);
+  const proposing = (proposersRotate(blocks) ? [...proposers] : []).flatMap((validator) => {
+    const indexes = proposed.get(validator) ?? [];
+    const last = indexes.at(-1) ?? -1;
     const turns = indexes.filter((index, position) => indexes[position - 1] !== index - 1).length;
-    const equalShare = 1 / proposed.size;
+    const equalShare = 1 / proposers.size;
     // One turn says little about the share, so half of an equal share is assumed if nothing else is known.
     const assumed = hasSigners ? 0 : (equalShare * (times.lightestWeight ?? 1)) / 2;
-    const share = Math.min(equalShare, Math.max(assumed, (turns - 1) / (last + 1)));
-    return share === 0 ? [] : overdue(validator, "propose", last, share);
+    const share = Math.min(equalShare, Math.max(assumed, turns === 0 ? 0 : (turns - 1) / (last + 1)));
+    const hadNoTurn = turns === 0 && lastChance < overdueTurns / share;
+    return share === 0 || hadNoTurn ? [] : overdue(validator, "propose", last, share);
   });
   return [...signing, ...proposing];
 }

@@ -2,6 +2,7 @@ import { formatNames, formatTenths, plural } from "../../analysis/report/format.
 import { withoutGroupPods } from "../../schema/network/groups.ts";
 import { significanceLevel } from "../shared/failure-shares.ts";
 import {
+  activeValidators,
   appearances,
   departureOf,
   hasLeftByDesign,
@@ -9,6 +10,7 @@ import {
   overdueDuties,
   proposerIn,
   proposersRotate,
+  reportedSet,
   type SignedBlock,
   unnamedAbsentees,
 } from "./duties.ts";
@@ -72,9 +74,10 @@ export function judgeParticipation(
   const tenures = sets && tenuresOf(blocks, sets, members).filter(({ validator }) => !exempt.names.includes(validator));
   if (tenures !== undefined && judgeJailings(run, tenures, limits, findings)) return;
   const mayChangeSet = sets === undefined && run.faults.some(({ answers }) => answers !== undefined);
+  const identities = weights.flatMap((weight, ordinal) => (weight > 0 && run.all.identities?.[ordinal]) || []);
   const overdue = tenures
     ? overdueSeatDuties(tenures, blocks, times)
-    : overdueDuties(blocks, times)
+    : overdueDuties(blocks, times, reportedSet(blocks, identities))
         .filter(
           ({ validator }) => !hasLeftByDesign(validator, blocks, mayChangeSet) && !exempt.names.includes(validator),
         )
@@ -82,7 +85,11 @@ export function judgeParticipation(
   const absent = overdue.filter(({ isSecondary, chance }) => !(isSecondary && chance > suspicionLevel));
   const minMs = Math.max(minSilenceMs, limits.recoverMs ?? 0);
   const proved = absent.filter((duty) => duty.chance < significanceLevel && durationOf(duty) >= minMs);
-  if (validatorsOf(absent).length <= exempt.unnamed) {
+  const isNoneAbsent = validatorsOf(absent).length <= exempt.unnamed;
+  const whyIncomplete = sets ? undefined : whyEvidenceIsIncomplete(blocks, positive.length, exempt);
+  if (isNoneAbsent && whyIncomplete !== undefined) {
+    findings.notChecked.participation = whyIncomplete;
+  } else if (isNoneAbsent) {
     findings.held.participation =
       sets && tenures
         ? describeSeats(run, sets, tenures, times.faultsEndMs, findings)
@@ -95,6 +102,19 @@ export function judgeParticipation(
     const text = `${describe(run, absent)}; that is too little to show whether it takes part.`;
     findings.unknown.push({ text, fix: fixes.turn, property: "participation" });
   }
+}
+
+/** Without the validator set, a member that is in no block may be silent, have had no turn, or not be a validator. */
+function whyEvidenceIsIncomplete(
+  blocks: readonly SignedBlock[],
+  votingMembers: number,
+  exempt: ExpectedValidators["exempt"],
+): string | undefined {
+  if (blocks.some(({ validators }) => validators !== undefined)) return undefined;
+  const active = [...activeValidators(blocks)].filter((validator) => !exempt.names.includes(validator)).length;
+  const expected = votingMembers - exempt.names.length - exempt.unnamed;
+  if (active >= expected) return undefined;
+  return `the blocks name only ${active} of ${expected} members; set chain.validator and measure longer, or give the others a weight of 0`;
 }
 
 const validatorsOf = (duties: readonly OverdueDuty[]): string[] => [

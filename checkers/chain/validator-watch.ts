@@ -5,7 +5,14 @@ import type { Endpoint, RunSpec } from "../../schema/run/spec.ts";
 import type { Block, BlockValidators } from "../../workloads/core/connector.ts";
 import { normalizeHex } from "../../workloads/core/hex.ts";
 import type { PresetBlockReader } from "../../workloads/core/whole-answers.ts";
-import { type DutyTimes, hasLeftByDesign, overdueDuties, type SignedBlock, unnamedAbsentees } from "./duties.ts";
+import {
+  type DutyTimes,
+  hasLeftByDesign,
+  overdueDuties,
+  reportedSet,
+  type SignedBlock,
+  unnamedAbsentees,
+} from "./duties.ts";
 import type { ChainLog } from "./observation-log.ts";
 import { memberValidators, overdueSeatDuties, tenuresOf } from "./seats.ts";
 import { ValidatorSetWatch } from "./validator-sets.ts";
@@ -94,9 +101,10 @@ export class ValidatorWatch {
     const { sets } = this;
     if (sets !== undefined && sets.height < (blocks.at(-1)?.height ?? 0) - 1) return true;
     const named = memberValidators(withoutGroupPods(endpoints).length, this.identities);
+    const reported = reportedSet(blocks, Object.values(this.identities));
     const duties = sets
       ? overdueSeatDuties(tenuresOf(blocks, sets, named), blocks, times)
-      : [...overdueDuties(blocks, times), ...unnamedAbsentees(blocks, members)].filter(
+      : [...overdueDuties(blocks, times, reported), ...unnamedAbsentees(blocks, members)].filter(
           ({ validator }) => !hasLeftByDesign(validator, blocks, mayChangeSet),
         );
     const awaited = duties.filter(

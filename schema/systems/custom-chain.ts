@@ -169,7 +169,8 @@ export const chainRequests = z.object({
     examples: [{ get: "/supply?height={height}", value: "json.supply" }],
   }),
   validator: validatorRequest.optional().meta({
-    description: "Request for the validator that a member is. Results then name members, and recognize twins.",
+    description:
+      "Request for the validator that a member is. Results then name members, recognize twins, and find a validator that is in no block.",
     examples: [{ get: "/status", id: "json.result.validator_info.address" }],
   }),
 });

@@ -12,10 +12,11 @@ experiment:
         parent: json.result.parentHash
         post: /
         transactions: json.result.transactions
-      evm: {accounts: 64}
+      evm: {accounts: 64, validator: {headers: {}, id: json.result, json: {id: 1, jsonrpc: "2.0", method: eth_coinbase, params: []}, post: /}}
       final: {depth: 6}
       head: {headers: {}, height: json.result, json: {id: 1, jsonrpc: "2.0", method: eth_blockNumber, params: []}, post: /}
       preset: evm
+      validator: {headers: {}, id: json.result, json: {id: 1, jsonrpc: "2.0", method: eth_coinbase, params: []}, post: /}
     command:
       - sh
       - -c
@@ -628,6 +629,7 @@ graph:
                 transactions: json.result.transactions
               final: {depth: 6}
               head: {headers: {}, height: json.result, json: {id: 1, jsonrpc: "2.0", method: eth_blockNumber, params: []}, post: /}
+              validator: {headers: {}, id: json.result, json: {id: 1, jsonrpc: "2.0", method: eth_coinbase, params: []}, post: /}
             distribution: uniform
             keys: 100
             operations: {}

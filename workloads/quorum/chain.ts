@@ -17,7 +17,7 @@ export function blocks(): BlockReader {
   );
   return {
     ...reader,
-    validator: async ({ attributes }) => attributes?.address ?? "",
+    validator: async ({ group, attributes }) => (group === "observer" ? "" : (attributes?.address ?? "")),
     head: async (member) => {
       if (member.twin !== undefined) await requireSigning(member);
       return await reader.head(member);

@@ -105,6 +105,35 @@ describe("a chain that names only its proposers", () => {
   });
 });
 
+describe.each([
+  ["signers", (height: number) => signedBy(without("v3"), height)],
+  ["only proposers", (height: number) => ({ proposer: without("v3")[height % 3] })],
+])("a member that is in no block of a chain that names %s", (_, validatorsIn) => {
+  test("fails the run if it reports a validator", async () => {
+    const { verdict, texts } = await judge(validatorsIn);
+    expect([verdict, texts.participation]).toEqual(["fail", expect.stringContaining("validator member-3 did not")]);
+  });
+
+  test("leaves the property unchecked if it may not be a validator", async () => {
+    const { states, texts } = await judge(validatorsIn, { hidesIdentities: true });
+    expect([states.participation, texts.participation]).toEqual([
+      "not-checked",
+      expect.stringContaining("the blocks name only 3 of 4 members"),
+    ]);
+  });
+});
+
+test("no validator is silent because the members and the blocks use different names", async () => {
+  const renamed = all.map((name) => `key-${name}`);
+  expect((await judge((height) => signedBy(renamed, height))).states.participation).toBe("held");
+});
+
+test("a validator whose turn to propose has not come is not checked", async () => {
+  const rare = (height: number) => ({ proposer: `v${height % 60}` });
+  const { verdict, states } = await judge(rare, { members: 60, blockMs: 1_000 });
+  expect([verdict, states.participation]).toEqual(["pass", "not-checked"]);
+});
+
 describe("a validator that leaves the set", () => {
   const leavesAt = (leaveHeight: number) => (height: number) => ({
     ...v3FallsSilent(height),
