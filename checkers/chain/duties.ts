@@ -82,12 +82,18 @@ export const activeValidators = (blocks: readonly SignedBlock[]): Set<string> =>
 /**
  * Returns the validators that the members reported, as a substitute for a validator set that the blocks do not show.
  * If none of them is in a block, the members and the blocks use different names, and the result is empty.
+ *
+ * @param size The number of voting members. One that lacks a validator of its own gets a placeholder.
  */
-export function reportedSet(blocks: readonly SignedBlock[], reported: readonly string[]): string[] {
+export function reportedSet(blocks: readonly SignedBlock[], reported: readonly string[], size: number): string[] {
   if (blocks.some(({ validators }) => validators !== undefined)) return [];
   const active = activeValidators(blocks);
-  return reported.some((validator) => active.has(validator)) ? [...new Set(reported)] : [];
+  if (!reported.some((validator) => active.has(validator))) return [];
+  return [...new Set(reported), ...placeholders(size - new Set([...reported, ...active]).size)];
 }
+
+const placeholders = (count: number): string[] =>
+  Array.from({ length: Math.max(0, count) }, (_, index) => `unnamed ${index + 1}`);
 
 /**
  * Returns the duties that no block after the last fault and near the end of the load has shown to be fulfilled.
@@ -203,7 +209,7 @@ export function unnamedAbsentees(blocks: readonly SignedBlock[], members: number
     ...validators,
   ]);
   named.delete("");
-  const length = size > members ? 0 : Math.max(0, size - named.size);
+  const unnamed = placeholders(size > members ? 0 : size - named.size);
   const absence = { duty: "sign", last: undefined, missed: blocks, chance: 0.5 ** blocks.length } as const;
-  return Array.from({ length }, (_, index) => ({ ...absence, validator: `unnamed ${index + 1}`, isSecondary: false }));
+  return unnamed.map((validator) => ({ ...absence, validator, isSecondary: false }));
 }

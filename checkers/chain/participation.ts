@@ -75,9 +75,10 @@ export function judgeParticipation(
   if (tenures !== undefined && judgeJailings(run, tenures, limits, findings)) return;
   const mayChangeSet = sets === undefined && run.faults.some(({ answers }) => answers !== undefined);
   const identities = weights.flatMap((weight, ordinal) => (weight > 0 && run.all.identities?.[ordinal]) || []);
+  const reported = reportedSet(blocks, identities, positive.length);
   const overdue = tenures
     ? overdueSeatDuties(tenures, blocks, times)
-    : overdueDuties(blocks, times, reportedSet(blocks, identities))
+    : overdueDuties(blocks, times, reported)
         .filter(
           ({ validator }) => !hasLeftByDesign(validator, blocks, mayChangeSet) && !exempt.names.includes(validator),
         )
@@ -86,9 +87,10 @@ export function judgeParticipation(
   const minMs = Math.max(minSilenceMs, limits.recoverMs ?? 0);
   const proved = absent.filter((duty) => duty.chance < significanceLevel && durationOf(duty) >= minMs);
   const isNoneAbsent = validatorsOf(absent).length <= exempt.unnamed;
-  const whyIncomplete = sets ? undefined : whyEvidenceIsIncomplete(blocks, positive.length, exempt);
-  if (isNoneAbsent && whyIncomplete !== undefined) {
-    findings.notChecked.participation = whyIncomplete;
+  const unseen = sets ? undefined : describeUnseenMembers(blocks, positive.length, exempt);
+  if (isNoneAbsent && unseen !== undefined) {
+    const fix = reported.length > 0 ? "measure longer" : "set chain.validator to the name that a member has in blocks";
+    findings.notChecked.participation = `${unseen}; ${fix}`;
   } else if (isNoneAbsent) {
     findings.held.participation =
       sets && tenures
@@ -105,7 +107,7 @@ export function judgeParticipation(
 }
 
 /** Without the validator set, a member that is in no block may be silent, have had no turn, or not be a validator. */
-function whyEvidenceIsIncomplete(
+function describeUnseenMembers(
   blocks: readonly SignedBlock[],
   votingMembers: number,
   exempt: ExpectedValidators["exempt"],
@@ -113,8 +115,7 @@ function whyEvidenceIsIncomplete(
   if (blocks.some(({ validators }) => validators !== undefined)) return undefined;
   const active = [...activeValidators(blocks)].filter((validator) => !exempt.names.includes(validator)).length;
   const expected = votingMembers - exempt.names.length - exempt.unnamed;
-  if (active >= expected) return undefined;
-  return `the blocks name only ${active} of ${expected} members; set chain.validator and measure longer, or give the others a weight of 0`;
+  return active < expected ? `the blocks name only ${active} of ${expected} members` : undefined;
 }
 
 const validatorsOf = (duties: readonly OverdueDuty[]): string[] => [

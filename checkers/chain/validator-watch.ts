@@ -35,6 +35,8 @@ export class ValidatorWatch {
   readonly #log: Pick<ChainLog, "chain_validators">;
   readonly #reader: PresetBlockReader;
   readonly #blocks = new Map<string, SignedBlock & BlockId>();
+  /** The members that reported an empty name, because they are not validators. */
+  readonly #observers = new Set<number>();
   readonly #identityAttempts = new Map<number, number>();
   /** Most blocks name the same validators, so equal texts and lists are shared. */
   readonly #lists = new Map<string, { readonly text: string; readonly names: readonly string[] }>();
@@ -83,6 +85,7 @@ export class ValidatorWatch {
     // Without an answer, the report shows the validator's own name instead of the member's.
     const validator = await this.#reader.validator?.(member).catch(() => undefined);
     if (validator) this.identities[member.ordinal] = normalizeHex(validator);
+    else if (validator === "") this.#observers.add(member.ordinal);
   }
 
   /**
@@ -96,12 +99,13 @@ export class ValidatorWatch {
     const mayChangeSet = faults.some((fault) => "request" in fault);
     const excused = exemptValidators(endpoints, this.identities);
     const members = endpoints.filter((pod) => !isGroupPod(pod) && !isTwinCopy(pod)).length;
-    const blocks = [...this.#blocks.values()].filter(isFinal).sort((one, other) => one.height - other.height);
-    const times = { ...ends, expectsBlocks: !isIdle(blocks, nowMs) };
+    const read = [...this.#blocks.values()];
+    const blocks = read.filter(isFinal).sort((one, other) => one.height - other.height);
+    const times = { ...ends, expectsBlocks: !isIdle(read, nowMs) };
     const { sets } = this;
     if (sets !== undefined && sets.height < (blocks.at(-1)?.height ?? 0) - 1) return true;
     const named = memberValidators(withoutGroupPods(endpoints).length, this.identities);
-    const reported = reportedSet(blocks, Object.values(this.identities));
+    const reported = reportedSet(blocks, Object.values(this.identities), members - this.#observers.size);
     const duties = sets
       ? overdueSeatDuties(tenuresOf(blocks, sets, named), blocks, times)
       : [...overdueDuties(blocks, times, reported), ...unnamedAbsentees(blocks, members)].filter(
@@ -121,6 +125,7 @@ export class ValidatorWatch {
   }
 }
 
+/** @param blocks All blocks in the order in which they were read. The final ones may be much older than the head. */
 function isIdle(blocks: readonly SignedBlock[], nowMs: number): boolean {
   const lastMs = blocks.at(-1)?.atMs ?? 0;
   const intervalMs = (lastMs - (blocks[0]?.atMs ?? 0)) / Math.max(1, blocks.length - 1);

@@ -69,6 +69,8 @@ export interface SimulatedChain {
   validatorsIn?(height: number, member: number): BlockValidators;
   validatorSetAt?(height: number): ValidatorSet;
   hidesIdentities?: true;
+  /** Overrides the validator that a member reports. The request fails if this returns undefined. */
+  identityOf?(member: number): string | undefined;
   idOf?(sentMs: number): string;
   /** Returns the heights of the blocks that contain a transaction. */
   inclusionHeights(id: string, sentMs: number): number[];
@@ -175,7 +177,7 @@ export async function judgeSimulated(chain: SimulatedChain, seed = 1) {
     if (view === undefined) throw new Error("connection refused");
     return view;
   };
-  const { validatorsIn, validatorSetAt } = chain;
+  const { validatorsIn, validatorSetAt, identityOf } = chain;
   const reader: PresetBlockReader = {
     ...(validatorSetAt && { validatorSet: async (_, height) => validatorSetAt(height) }),
     head: async ({ ordinal }) => (await viewFor(ordinal)).head,
@@ -211,6 +213,7 @@ export async function judgeSimulated(chain: SimulatedChain, seed = 1) {
       };
     },
     ...(!chain.hidesIdentities && { validator: async ({ ordinal, twin = ordinal }) => `v${Math.min(ordinal, twin)}` }),
+    ...(identityOf && { validator: async ({ ordinal }) => identityOf(ordinal) ?? Promise.reject(new Error("no key")) }),
   };
   const spec = specOf(chain.members, chain.reportsFinal ? 0 : chain.depth, chain.twins);
   for (const pod of chain.groupPods ?? [])

@@ -93,6 +93,11 @@ describe("a chain that names only its proposers", () => {
     expect([verdict, texts.participation]).toEqual(["fail", expect.stringContaining("member-3 did not propose")]);
   });
 
+  test("waits for that validator even if blocks take long to become final", async () => {
+    const { states } = await judge(v3StopsLate, { ...everySecond, depth: 12 });
+    expect(states.participation).toBe("unknown");
+  });
+
   test("passes once every validator has proposed after the load", async () => {
     const { verdict, texts } = await judge((height) => proposedBy(all, height), everySecond);
     expect([verdict, texts.participation]).toEqual(["pass", "4 validators proposed at the end of the load"]);
@@ -114,6 +119,15 @@ describe.each([
     expect([verdict, texts.participation]).toEqual(["fail", expect.stringContaining("validator member-3 did not")]);
   });
 
+  test.each([
+    ["reports no validator", undefined],
+    ["reports the validator of another member", "v2"],
+  ])("fails the run if it %s", async (_, identity) => {
+    const identityOf = (member: number) => (member === 3 ? identity : `v${member}`);
+    const { verdict, texts } = await judge(validatorsIn, { identityOf });
+    expect([verdict, texts.participation]).toEqual(["fail", expect.stringContaining("validator unnamed 1 did not")]);
+  });
+
   test("leaves the property unchecked if it may not be a validator", async () => {
     const { states, texts } = await judge(validatorsIn, { hidesIdentities: true });
     expect([states.participation, texts.participation]).toEqual([
@@ -121,6 +135,11 @@ describe.each([
       expect.stringContaining("the blocks name only 3 of 4 members"),
     ]);
   });
+});
+
+test("a member that does not report its validator passes if the blocks name enough validators", async () => {
+  const identityOf = (member: number) => (member === 3 ? undefined : `v${member}`);
+  expect((await judge((height) => signedBy(all, height), { identityOf })).states.participation).toBe("held");
 });
 
 test("no validator is silent because the members and the blocks use different names", async () => {
