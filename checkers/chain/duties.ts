@@ -75,6 +75,9 @@ export function appearances(blocks: readonly SignedBlock[], namesIn: (block: Sig
 
 export const proposerIn = ({ proposer }: SignedBlock): string[] => (proposer === undefined ? [] : [proposer]);
 
+export const showsValidatorSet = (blocks: readonly SignedBlock[]): boolean =>
+  blocks.some(({ validators }) => validators !== undefined);
+
 /** Returns the validators that signed or proposed a block. */
 export const activeValidators = (blocks: readonly SignedBlock[]): Set<string> =>
   new Set(blocks.flatMap((block) => [...proposerIn(block), ...block.signers]));
@@ -86,7 +89,7 @@ export const activeValidators = (blocks: readonly SignedBlock[]): Set<string> =>
  * @param size The number of voting members. One that lacks a validator of its own gets a placeholder.
  */
 export function reportedSet(blocks: readonly SignedBlock[], reported: readonly string[], size: number): string[] {
-  if (blocks.some(({ validators }) => validators !== undefined)) return [];
+  if (showsValidatorSet(blocks)) return [];
   const active = activeValidators(blocks);
   if (!reported.some((validator) => active.has(validator))) return [];
   return [...new Set(reported), ...placeholders(size - new Set([...reported, ...active]).size)];
@@ -112,8 +115,9 @@ export function overdueDuties(
   const afterFaults = Number.isFinite(times.faultsEndMs) ? countUntil(times.faultsEndMs) + 1 : 0;
   const duringLoad = countUntil(times.loadEndMs);
   const hasSigners = signed.size > 0;
+  const lastBlock = times.expectsBlocks ? Number.POSITIVE_INFINITY : blocks.length;
   // Two turns to propose can span much of the load. If they are the only evidence, the blocks after the load count too.
-  const lastChance = hasSigners ? duringLoad : times.expectsBlocks ? Number.POSITIVE_INFINITY : blocks.length;
+  const lastChance = hasSigners ? duringLoad : lastBlock;
   const overdue = (validator: string, duty: OverdueDuty["duty"], last: number, share: number): OverdueDuty[] => {
     if (last >= afterFaults && last >= Math.min(duringLoad, lastChance - overdueTurns / share)) return [];
     const missed = blocks.slice(Math.max(last + 1, afterFaults));
@@ -203,11 +207,7 @@ export function hasLeftByDesign(validator: string, blocks: readonly SignedBlock[
  */
 export function unnamedAbsentees(blocks: readonly SignedBlock[], members: number): OverdueDuty[] {
   const size = blocks.at(-1)?.validators?.length ?? 0;
-  const named = appearances(blocks, ({ proposer = "", signers, validators = [] }) => [
-    proposer,
-    ...signers,
-    ...validators,
-  ]);
+  const named = new Set([...activeValidators(blocks), ...blocks.flatMap(({ validators = [] }) => validators)]);
   named.delete("");
   const unnamed = placeholders(size > members ? 0 : size - named.size);
   const absence = { duty: "sign", last: undefined, missed: blocks, chance: 0.5 ** blocks.length } as const;

@@ -12,6 +12,7 @@ import {
   proposersRotate,
   reportedSet,
   type SignedBlock,
+  showsValidatorSet,
   unnamedAbsentees,
 } from "./duties.ts";
 import { faultEndTimesOf } from "./recovery.ts";
@@ -96,7 +97,7 @@ export function judgeParticipation(
       sets && tenures
         ? describeSeats(run, sets, tenures, times.faultsEndMs, findings)
         : describeEvidence(blocks, absent, hasFaults);
-  } else if (mayChangeSet && blocks.every(({ validators }) => validators === undefined)) {
+  } else if (mayChangeSet && !showsValidatorSet(blocks)) {
     findings.notChecked.participation = `${describe(run, absent)}, but a request may have changed the validator set, which the blocks do not show`;
   } else if (validatorsOf(proved).length > exempt.unnamed && whyWaitIsInconclusive(run) === undefined) {
     reportSilence(run, proved, limits, findings);
@@ -112,7 +113,7 @@ function describeUnseenMembers(
   votingMembers: number,
   exempt: ExpectedValidators["exempt"],
 ): string | undefined {
-  if (blocks.some(({ validators }) => validators !== undefined)) return undefined;
+  if (showsValidatorSet(blocks)) return undefined;
   const active = [...activeValidators(blocks)].filter((validator) => !exempt.names.includes(validator)).length;
   const expected = votingMembers - exempt.names.length - exempt.unnamed;
   return active < expected ? `the blocks name only ${active} of ${expected} members` : undefined;
