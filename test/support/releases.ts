@@ -7,7 +7,15 @@ import { isExtended } from "./level.ts";
 const folder = resolve("test/releases");
 
 /** Commits of the released versions, oldest first; `scripts/record-release.ts` records what their users have. */
-export const releases: readonly string[] = ["d17dadc", "23658ce", "10a61c3", "20dcbb3", "db042c6", "01a2a09"];
+export const releases: readonly string[] = [
+  "d17dadc",
+  "23658ce",
+  "10a61c3",
+  "20dcbb3",
+  "db042c6",
+  "01a2a09",
+  "50592ac",
+];
 
 /** Releases whose stored data is opened with real programs. The fixed set opens only that of the latest release. */
 export const releasesToOpen: readonly string[] = isExtended ? releases : releases.slice(-1);
