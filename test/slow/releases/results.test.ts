@@ -54,10 +54,12 @@ describe.each(runs)("run $name/$run recorded with release $release", ({ release,
   test("gets the recorded verdict and metrics, and analysis does not modify its result files", async () => {
     const before = await hashesOf(folder);
     const recorded = summarySchema.parse(JSON.parse(await readFile(join(folder, "summary.json"), "utf8")));
-    const { summary } = await judgeRun(folder);
+    const { summary, recomputed } = await judgeRun(folder);
     expect(summary.verdict).toBe(recorded.verdict);
-    expect(summary.objectives).toMatchObject(recorded.objectives.map(({ metric, met }) => ({ metric, met })));
-    expect(summary.metrics).toMatchObject(recorded.metrics);
+    // `summary` falls back to the stored verdict, so only `recomputed` shows what the current rules decide.
+    expect(recomputed.verdict, JSON.stringify(recomputed.reasons)).toBe(recorded.verdict);
+    expect(recomputed.objectives).toMatchObject(recorded.objectives.map(({ metric, met }) => ({ metric, met })));
+    expect(recomputed.metrics).toMatchObject(recorded.metrics);
     expect(await hashesOf(folder)).toEqual(before);
   });
 
