@@ -181,8 +181,7 @@ export const chain: BuiltInChecker<ChainObservations | null> = {
   record: async (worker) => {
     const { chain: settings, system, parameters } = worker.spec;
     if (settings === undefined) return undefined;
-    const { loadConnector } = await import("../../workloads/core/connector.ts");
-    const reader = (await loadConnector(system)).blocks?.(parameters);
+    const reader = worker.system.blocks?.(parameters);
     if (reader === undefined)
       throw new Error(`the system ${system} sets hasBlocks, but its connector exports no blocks().`);
     return (await import("./record.ts")).record(worker, settings, reader);

@@ -48,12 +48,11 @@ export const serviceRecovery: BuiltInChecker = {
   isRequiredBySearch: true,
   plan: planRecovery,
   record: async (worker) => {
-    const { recovery, system, endpoints, parameters } = worker.spec;
+    const { recovery, endpoints, parameters } = worker.spec;
     if (recovery === undefined) return undefined;
     const { record } = await import("./record.ts");
     if (!recovery.hasLeader || worker.index > 0) return record(worker, recovery);
-    const { loadConnector } = await import("../../workloads/core/connector.ts");
-    const { role } = await loadConnector(system);
+    const { role } = worker.system;
     return record(worker, recovery, (member) => role(member, endpoints, parameters));
   },
   judge: async (run) => (await import("./judge.ts")).judge(run),

@@ -62,8 +62,7 @@ export const state: BuiltInChecker = {
   record: async (worker) => {
     const { state: settings, system, parameters } = worker.spec;
     if (settings === undefined || worker.index !== 0) return undefined;
-    const { loadConnector } = await import("../../workloads/core/connector.ts");
-    const reader = (await loadConnector(system)).blocks?.(parameters);
+    const reader = worker.system.blocks?.(parameters);
     if (reader === undefined)
       throw new Error(`the system ${system} sets servesState, but its connector exports no blocks().`);
     return (await import("./record.ts")).record(worker, settings, reader);

@@ -3,6 +3,7 @@ import type { WorkerResult } from "../../schema/results/run-files.ts";
 import type { Progress, RunStatus } from "../../schema/run/conductor-api.ts";
 import type { RunSpec } from "../../schema/run/spec.ts";
 import type { Clock } from "./clock.ts";
+import type { ConnectorModule } from "./connector.ts";
 import type { LedgerConnector } from "./ledger-reader.ts";
 import type { Completed } from "./load.ts";
 
@@ -37,6 +38,8 @@ export interface Recording<Observations = unknown> {
 
 /** A worker with the parts of the driver that built-in recorders use. */
 export interface DriverWorker extends Worker {
+  /** The queries of the system that are independent of the load. */
+  readonly system: Pick<ConnectorModule, "blocks" | "role">;
   readonly connector: LedgerConnector;
   /** The conductor's clock. */
   readonly clock: Clock;

@@ -1,0 +1,210 @@
+import { writeFile } from "node:fs/promises";
+import {
+  type Measurements,
+  type WorkerResult,
+  workerResultSchema,
+  workerResultVersion,
+} from "../../schema/results/run-files.ts";
+import type { PhaseName, Progress } from "../../schema/run/conductor-api.ts";
+import type { RunSpec } from "../../schema/run/spec.ts";
+import { deliveryLimitMs } from "../../schema/run/time-limits.ts";
+import { type Clock, sleepUntil } from "./clock.ts";
+import type { ConductorClient } from "./conductor-client.ts";
+import type { Connector } from "./connector.ts";
+import { coolDown } from "./cooldown.ts";
+import { EventLog } from "./event-log.ts";
+import { summaryMs } from "./histogram.ts";
+import { type Completed, Load, type LoadObserver } from "./load.ts";
+import type { Machine } from "./machine.ts";
+import { combineObservers } from "./observers.ts";
+import { OperationStats } from "./operation-stats.ts";
+import type { BuiltInRecording, DriverWorker, RecordingChecker } from "./recorder.ts";
+import { startRecorders } from "./recorders.ts";
+import type { StartTelemetry } from "./telemetry/load.ts";
+import { type Tables, writeTable } from "./write-parquet.ts";
+
+const statusTimeoutMs = 5_000;
+
+/** A worker's run, its index in that run, and its place in the cluster. */
+export interface WorkerIdentity {
+  readonly spec: RunSpec;
+  readonly worker: number;
+  readonly pod: string;
+  readonly node: string;
+}
+
+/** The surroundings of a worker that has joined its run. */
+export interface WorkerSession {
+  readonly system: DriverWorker["system"];
+  readonly checkers: readonly RecordingChecker[];
+  readonly connector: Connector;
+  /** Values that are removed from failure messages. */
+  readonly secrets: readonly string[];
+  readonly conductor: {
+    status(limitMs: number): ReturnType<DriverWorker["status"]>;
+    progress: ConductorClient["progress"];
+  };
+  readonly startAtMs: number;
+  readonly machine: Machine;
+  readonly stop: AbortSignal;
+  /** Aborted when the conductor reports that the run has ended. This also aborts `stop`. */
+  readonly runEnded: AbortController;
+  readonly beginTelemetry: StartTelemetry;
+  /** Aborts when the worker has finished, whether it succeeded or failed. */
+  readonly over: AbortSignal;
+  readonly before: Measurements | undefined;
+}
+
+export interface WorkerOutput {
+  readonly result: WorkerResult;
+  readonly events: EventLog;
+  readonly files: NonNullable<BuiltInRecording["files"]>;
+  readonly tables: Tables;
+}
+
+/** Sends the load of one worker, waits for its recorders, and returns the results. */
+export async function runPhases(task: WorkerIdentity, session: WorkerSession): Promise<WorkerOutput> {
+  const { spec, worker } = task;
+  const { machine } = session;
+  const { clock } = machine;
+  const startUs = Math.round(session.startAtMs * 1000);
+  const measureUs = startUs + Math.round(spec.phases.warmupMs * 1000);
+  const endUs = measureUs + Math.round(spec.phases.measureMs * 1000);
+  const events = new EventLog(worker, spec.run);
+  const recorder = new OperationStats(Object.keys(spec.operations), startUs, measureUs, events, session.secrets);
+  const { connector, stop, over } = session;
+  const recorders = await startRecorders(session.checkers, {
+    spec,
+    index: worker,
+    system: session.system,
+    connector,
+    clock,
+    startUs,
+    stop,
+    over,
+    hung: (): number => load.hung,
+    status: () => session.conductor.status(statusTimeoutMs),
+  });
+  const telemetry = session.beginTelemetry(measureUs);
+  const observer: LoadObserver = {
+    offered: recorder.offered.bind(recorder),
+    sent: recorder.sent.bind(recorder),
+    dropped: recorder.dropped.bind(recorder),
+    completed: (done: Completed) => {
+      recorder.completed(done);
+      recorders.completed(done, done.intendedUs >= measureUs);
+    },
+  };
+  const observers = telemetry === undefined ? observer : combineObservers(observer, telemetry.observer);
+  const plan = { spec, worker, startUs, endUs };
+  const load = new Load(plan, session.connector, clock, observers, telemetry?.beginSpan);
+  const stopLoad = (): void => load.stop();
+  session.stop.addEventListener("abort", stopLoad, { once: true });
+  if (spec.stopOnViolation) session.runEnded.signal.addEventListener("abort", () => load.abandon(), { once: true });
+
+  const ended = new AbortController();
+  session.over.addEventListener("abort", () => ended.abort(), { once: true });
+  const reports = reportProgress(
+    clock,
+    recorder,
+    recorders.progress,
+    session,
+    { startUs, measureUs, endUs },
+    ended.signal,
+  );
+  const health = machine.watchHealth({ startUs, fromUs: measureUs, toUs: endUs });
+  const during = session.connector.measureDuring?.({
+    fromMs: measureUs / 1000,
+    toMs: endUs / 1000,
+    begun: sleepUntil(clock, measureUs, session.stop),
+    ended: sleepUntil(clock, endUs, session.stop),
+  });
+  const idle = await machine.measureIdleNoise(startUs);
+  await sleepUntil(clock, startUs, session.stop);
+  if (session.stop.aborted) {
+    load.stop();
+  }
+  await load.run();
+  const ownHealth = await health;
+  const own = { ...session.before, ...(await during) };
+  const loadEndedUs = clock.nowUs();
+  const clockReading = await machine.compareClocks();
+  const unusedMs = await coolDown({
+    spec,
+    clock,
+    stop,
+    limitUs: endUs + spec.phases.cooldownMs * 1000,
+    hasOwnMeasurements: connector.measureAfter !== undefined,
+    faults: async () => (await session.conductor.status(statusTimeoutMs)).faults,
+  });
+  await recorders.afterLoad(unusedMs);
+  const faults = async () => (await session.conductor.status(deliveryLimitMs)).faults;
+  Object.assign(own, await session.connector.measureAfter?.(session.stop, faults));
+  const tables = (await session.connector.tables?.()) ?? {};
+  const { result: recorded, files } = await recorders.finish();
+  ended.abort();
+  await reports;
+  const sent = await telemetry?.finish();
+  const result = workerResultSchema.parse({
+    schema: workerResultVersion,
+    run: spec.run,
+    worker,
+    pod: task.pod,
+    node: task.node,
+    startAtMs: session.startAtMs,
+    phases: phasesOf(spec, unusedMs, session.stop.aborted ? (loadEndedUs - startUs) / 1000 : Number.POSITIVE_INFINITY),
+    clock: clockReading,
+    operations: recorder.finish(loadEndedUs),
+    health: {
+      ...ownHealth,
+      latenessMs: summaryMs(recorder.lateness),
+      maxInFlight: recorder.peakInFlight,
+      inFlightLimit: load.maxInFlight,
+      ...(idle === undefined ? {} : { idle }),
+    },
+    ...recorded,
+    ...(Object.keys(own).length === 0 ? {} : { own }),
+    ...(sent === undefined ? {} : { telemetry: sent }),
+  });
+  return { result, events, files, tables };
+}
+
+/** Returns the planned phases, truncated at the time the worker was stopped. */
+function phasesOf(spec: RunSpec, unusedCooldownMs: number, stoppedMs: number): WorkerResult["phases"] {
+  const { warmupMs, measureMs, cooldownMs } = spec.phases;
+  const bounds: [PhaseName, number, number][] = [
+    ["warmup", 0, warmupMs],
+    ["measure", warmupMs, warmupMs + measureMs],
+    ["cooldown", warmupMs + measureMs, warmupMs + measureMs + Math.max(0, Math.round(cooldownMs - unusedCooldownMs))],
+  ];
+  return bounds
+    .filter(([, startMs]) => startMs <= stoppedMs)
+    .map(([name, startMs, endMs]) => ({ name, startMs, endMs: Math.min(endMs, stoppedMs) }));
+}
+
+async function reportProgress(
+  clock: Clock,
+  recorder: OperationStats,
+  checkerProgress: () => Partial<Progress>,
+  { conductor, runEnded }: WorkerSession,
+  bounds: { readonly startUs: number; readonly measureUs: number; readonly endUs: number },
+  ended: AbortSignal,
+): Promise<void> {
+  for (let atUs = bounds.startUs + 1_000_000; !ended.aborted; atUs += 1_000_000) {
+    await sleepUntil(clock, atUs, ended);
+    const nowUs = clock.nowUs();
+    recorder.roll(nowUs);
+    const phase = nowUs < bounds.measureUs ? "warmup" : nowUs < bounds.endUs ? "measure" : "cooldown";
+    if (!(await conductor.progress({ phase, ...recorder.progress(), ...checkerProgress() }))) runEnded.abort();
+  }
+}
+
+/** Returns the writers of a worker's files by file name, in the order of their delivery. */
+export const resultFiles = ({ result, events, files, tables }: WorkerOutput): WorkerOutput["files"] => ({
+  "events.parquet": (path) => events.write(path),
+  ...files,
+  ...Object.fromEntries(
+    Object.entries(tables).map(([name, table]) => [`${name}.parquet`, (path: string) => writeTable(path, table)]),
+  ),
+  "worker.json": (path) => writeFile(path, `${JSON.stringify(result)}\n`),
+});
