@@ -1,5 +1,6 @@
 import { spawnSync } from "node:child_process";
-import { glob, mkdtemp, rm } from "node:fs/promises";
+import { rmSync } from "node:fs";
+import { glob, mkdtemp } from "node:fs/promises";
 import { cpus, tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -10,6 +11,7 @@ import { OrreryHome } from "../toolchain/home.ts";
 import { resolveTools } from "../toolchain/toolchain.ts";
 import { compareDrivers } from "./benchmark-driver.ts";
 import { benchmarkLongRun } from "./benchmark-report.ts";
+import { benchmarkVerdicts } from "./benchmark-verdicts.ts";
 
 registerBuiltInCheckers();
 registerBuiltInPresets();
@@ -21,6 +23,7 @@ registerBuiltInPresets();
  *
  * Three benchmarks need no cluster: `npm run benchmark -- kv` compares kv members with etcd, `npm run benchmark --
  * driver` compares the driver with other load generators, and `npm run benchmark -- report` analyzes a one-hour run.
+ * `npm run benchmark -- verdicts` measures error rates instead of times, and runs only on request.
  */
 const project = fileURLToPath(new URL("..", import.meta.url));
 const cli = join(project, "cli", "orrery.js");
@@ -116,18 +119,22 @@ const parts: Readonly<Record<string, () => Promise<string>>> = {
   driver: compareDrivers,
   report: benchmarkLongRun,
 };
-const [part] = process.argv.slice(2);
-const chosen = part === undefined ? Object.values(parts) : [parts[part]];
-try {
+
+async function runTimedParts(part: string | undefined): Promise<void> {
+  const chosen = part === undefined ? Object.values(parts) : [parts[part]];
   if (part === undefined) await timeSteps();
   for (const compare of chosen) {
     if (compare === undefined)
-      throw new Error(`there is no benchmark ${part}; leave it out, or write ${Object.keys(parts).join(", ")}`);
+      throw new Error(
+        `there is no benchmark ${part}; leave it out, or write ${Object.keys(parts).join(", ")} or verdicts`,
+      );
     console.log(`\n${await compare()}`);
   }
   for (const { step, seconds, target } of timings) {
     console.log(`${step.padEnd(44)} ${seconds.toFixed(1).padStart(6)} s   target ${target}`);
   }
-} finally {
-  await rm(results, { recursive: true, force: true });
 }
+
+const [part, ...args] = process.argv.slice(2);
+process.once("exit", () => rmSync(results, { recursive: true, force: true }));
+await (part === "verdicts" ? benchmarkVerdicts(args) : runTimedParts(part));

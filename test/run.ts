@@ -1,3 +1,4 @@
+import { randomInt } from "node:crypto";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -18,7 +19,7 @@ interface Options {
   readonly changed?: true;
   readonly since?: string;
   readonly fullLength?: true;
-  readonly seed: number;
+  readonly seed?: number;
   readonly list?: true;
 }
 
@@ -34,7 +35,11 @@ const command = new Command("npm run test:all --")
     new Option("--since <commit>", "compare with this commit instead of origin/main").implies({ changed: true }),
   )
   .option("--full-length", "run endurance suites at their full length, which takes hours")
-  .option("--seed <number>", "seed of the endurance suites and of the slices of exhaustive loops", parseSeed, testSeed)
+  .option(
+    "--seed <number>",
+    "seed of generated cases and of slices (default: random at level all, otherwise the date)",
+    parseSeed,
+  )
   .option("--list", "print the selected suites and files, and run nothing")
   .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : 3))
   .parse();
@@ -81,10 +86,12 @@ async function select(named: readonly SuiteName[]): Promise<Selection> {
 
 async function runAll(selection: Selection): Promise<void> {
   process.env[variables.level] = options.level;
-  process.env[variables.seed] = String(options.seed);
   if (options.fullLength) process.env[variables.fullLength] = "1";
   const isExhaustive = options.level === "all" && !options.changed;
   if (isExhaustive) process.env[variables.exhaustive] = "1";
+  const isRandom = isExhaustive && process.env[variables.seed] === undefined;
+  const seed = options.seed ?? (isRandom ? randomInt(1e9) : testSeed);
+  process.env[variables.seed] = String(seed);
   const interrupt = new AbortController();
   for (const kind of ["SIGINT", "SIGTERM"] as const) process.on(kind, () => interrupt.abort());
   const folder = mkdtempSync(join(tmpdir(), "orrery-tests-"));
@@ -93,8 +100,8 @@ async function runAll(selection: Selection): Promise<void> {
   try {
     for (const [index, [name, files]] of [...selection].entries()) {
       const { isEndurance, isIndependent } = suiteOf(name);
-      const seed = isEndurance || (isIndependent && !isExhaustive) ? `, --seed ${options.seed}` : "";
-      if (!interrupt.signal.aborted) print(`\n== ${name} (${index + 1} of ${selection.size}${seed})`);
+      const seedFlag = isEndurance || isIndependent ? `, --seed ${seed}` : "";
+      if (!interrupt.signal.aborted) print(`\n== ${name} (${index + 1} of ${selection.size}${seedFlag})`);
       await runSuite({ name, args: ["--project", name, ...files], tally: file, interrupt: interrupt.signal });
     }
   } finally {

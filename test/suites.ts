@@ -12,7 +12,7 @@ export interface Suite {
   readonly isIndependent?: true;
   /** Number of files that run concurrently; default 1. Only for tests that judge no run. */
   readonly concurrency?: number;
-  /** The suite runs a short slice with a daily seed, and its full length with `--full-length`. */
+  /** The suite runs a short slice with the seed of the test run, and its full length with `--full-length`. */
   readonly isEndurance?: true;
   /** Folders and files for whose changes `npm run test:changed` runs the suite. `node_modules/<name>` is a dependency. */
   readonly covers: readonly string[];
@@ -45,7 +45,7 @@ export const suites = {
     level: "quick",
     isIndependent: true,
     include: ["test/slow/**/*.test.ts", "test/golden/**/*.test.ts"],
-    covers: ["test/slow", "test/golden"],
+    covers: ["test/slow", "test/golden", "test/corpus"],
   },
   /** One complete run on the cluster. It compiles nothing that `npm start` has not built. */
   first: {

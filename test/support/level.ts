@@ -22,5 +22,5 @@ export const isExhaustive = process.env[variables.exhaustive] === "1";
 /** Returns the UTC date as a number, such as 20261226. */
 export const seedOfDay = (date: Date): number => Number(date.toISOString().slice(0, 10).replaceAll("-", ""));
 
-/** Seed of the endurance suites and of slices. It changes every day, so that different cases are tried. */
+/** Seed of generated cases and of slices. It changes every day, and with every `npm run test:all`. */
 export const testSeed = Number(process.env[variables.seed] ?? seedOfDay(new Date()));

@@ -8,7 +8,8 @@ interface Timer {
 /** A clock that jumps from one timer to the next, which makes measured durations exact. */
 export class VirtualClock implements Clock {
   #nowUs: number;
-  #timers: Timer[] = [];
+  /** The next timer is last, because most timers are added and removed near it. */
+  readonly #timers: Timer[] = [];
 
   constructor(nowUs = 0) {
     this.#nowUs = nowUs;
@@ -20,27 +21,33 @@ export class VirtualClock implements Clock {
 
   schedule(atUs: number, callback: () => void): () => void {
     const timer = { atUs: Math.max(atUs, this.#nowUs), callback };
-    const before = this.#timers.findLastIndex((other) => other.atUs <= timer.atUs);
-    this.#timers.splice(before + 1, 0, timer);
+    const later = this.#timers.findLastIndex((other) => other.atUs > timer.atUs);
+    if (later === this.#timers.length - 1) this.#timers.push(timer);
+    else this.#timers.splice(later + 1, 0, timer);
     return () => {
-      this.#timers = this.#timers.filter((other) => other !== timer);
+      const index = this.#timers.indexOf(timer);
+      if (index >= 0) this.#timers.splice(index, 1);
     };
   }
 
-  /** Runs timers in order until the work is done. The microtasks of each timer finish before the next timer runs. */
-  async runUntil(work: Promise<unknown>): Promise<void> {
+  /**
+   * Runs timers in order until the work is done. The microtasks of each timer finish before the next timer runs.
+   *
+   * @param defer Yields between two timers. `process.nextTick` is faster than the default, but lets no I/O complete.
+   */
+  async runUntil(work: Promise<unknown>, defer: (resume: () => void) => void = setImmediate): Promise<void> {
     let done = false;
     const end = work.finally(() => {
       done = true;
     });
     end.catch(() => undefined);
     for (;;) {
-      await new Promise(setImmediate);
+      await new Promise<void>((resume) => defer(resume));
       if (done) {
         await end;
         return;
       }
-      const timer = this.#timers.shift();
+      const timer = this.#timers.pop();
       if (timer === undefined) {
         throw new Error("the work is not done, but no timers remain");
       }

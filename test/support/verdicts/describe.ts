@@ -1,0 +1,58 @@
+import { formatMs } from "../../../analysis/report/format.ts";
+import type { Design } from "./designs.ts";
+import { measureFromMs, type Timeline } from "./timeline.ts";
+
+const namesOf = (traits: Readonly<Record<string, boolean>>): string[] =>
+  Object.keys(traits).filter((name) => traits[name]);
+
+/** Returns the traits of a design, by which the benchmark groups its cases. */
+export function traitsOf(design: Design): string[] {
+  const common = namesOf({
+    "any: 503 while syncing": design.syncMs > 0 && design.whileSyncing !== "serves",
+    "any: doubling timeouts": design.doublesTimeouts,
+    "any: rejects some operations": design.rejectedShare > 0,
+  });
+  if (design.kind === "store")
+    return [`store: ${design.reads} reads`, `store: followers ${design.followers}`, ...common];
+  const { blockMs } = design;
+  return [
+    `intervals: ${blockMs < 500 ? "0.05 to 0.5 s" : blockMs < 3_000 ? "0.5 to 3 s" : "3 to 15 s"}`,
+    `intervals: ${design.intervals}`,
+    `blocks: ${design.blocks}`,
+    `finality: ${design.finality}`,
+    `proposers: ${design.proposers}`,
+    `validators in blocks: ${design.names}`,
+    `chain: acknowledges ${design.acknowledges}`,
+    ...namesOf({
+      "chain: pauses at epochs": design.pauseMs > 0,
+      "chain: certificates close at the quorum": design.closesAtQuorum,
+      "chain: a crash empties the mempool": design.crashEmptiesMempool,
+      "chain: pruning": design.prunes,
+    }),
+    ...common,
+  ];
+}
+
+/** Returns lines that describe what happens in a scenario. Times count from the start of the measure phase. */
+export function describeTimeline({ design, experiment, outages, damage }: Timeline): string[] {
+  const timeOf = (atMs: number): string => `${((atMs - measureFromMs) / 1000).toFixed(1)} s`;
+  const lines = [
+    `Design: ${Object.entries(design)
+      .map(([name, value]) => `${name}=${value}`)
+      .join(", ")}`,
+    `Load: ${experiment.arrival}, for ${experiment.measureSeconds} s`,
+    ...outages.map(
+      ({ kind, members, fromMs, syncedAtMs }) =>
+        `At ${timeOf(fromMs)}: ${kind} of ${members.map(({ pod }) => pod).join(", ")}; back in service at ${timeOf(syncedAtMs)}`,
+    ),
+  ];
+  if (damage === null) return [...lines, "Damage: none"];
+  const { subject, pattern, kept, periodMs, member, operation, fromMs } = damage;
+  const ofOperation = subject === "operation" || subject === "endpoint" ? ` ${operation}` : "";
+  const isNetworkWide = ["progress", "finality", "inclusion", "account", "operation"].includes(subject);
+  const extent = pattern === "permanent" ? "" : `, keeps a share of ${kept}, period ${formatMs(periodMs)}`;
+  return [
+    ...lines,
+    `Damage from ${timeOf(fromMs)}: ${subject}${ofOperation}${isNetworkWide ? "" : ` (${member.pod})`}, ${pattern}${extent}`,
+  ];
+}

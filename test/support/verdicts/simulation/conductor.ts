@@ -1,0 +1,195 @@
+/** The evidence that the conductor would have of a simulated run's faults and pods at a given time. */
+import type { NetworkEvidence } from "../../../../schema/links/links.ts";
+import { isReadyPod, type PodRecord } from "../../../../schema/network/member-pods.ts";
+import { type ConductorResult, conductorResultVersion } from "../../../../schema/results/run-files.ts";
+import type { FaultEvidence, PlannedFault, RunSpec } from "../../../../schema/run/spec.ts";
+import { linkFaultEvidence, measuredNetwork } from "../../results/link-results.ts";
+import { images } from "../experiment-file.ts";
+import { type Interruption, interruptionsUntil } from "../patterns.ts";
+import { loadFromMs, type Member, measureFromMs, type Outage, restarts } from "../timeline.ts";
+import { joinedAtMs, type World } from "./world.ts";
+
+/** The time from the crash of a pod until its replacement exists. */
+const replacementMs = 500;
+/** The time after which a paused container has failed enough readiness probes. */
+const probeFailureMs = 6_000;
+
+export class Conductor {
+  readonly #world: World;
+  readonly #spec: RunSpec;
+
+  constructor(world: World, spec: RunSpec) {
+    this.#world = world;
+    this.#spec = spec;
+  }
+
+  async progress(): Promise<boolean> {
+    return true;
+  }
+
+  async status() {
+    const wasUnready = (pod: PodRecord) => !isReadyPod(pod) || pod.unreadyPeriods !== undefined;
+    return {
+      faults: this.#faults(),
+      unreadyPods: this.#pods().filter((pod) => pod.goneAtMs === null && wasUnready(pod)),
+    };
+  }
+
+  /** @param doneAtMs The time at which each worker finished */
+  result(doneAtMs: readonly number[]): ConductorResult {
+    const spec = this.#spec;
+    const faults = this.#faults();
+    const pods = this.#pods();
+    return {
+      schema: conductorResultVersion,
+      run: spec.run,
+      startAtMs: loadFromMs,
+      workers: doneAtMs.map((atMs, index) => ({
+        index,
+        pod: `driver-${index}`,
+        node: "local",
+        joinedAtMs,
+        doneAtMs: atMs,
+      })),
+      faults,
+      members: { pods },
+      ...(spec.linkAgents && { network: this.#measuredLinks(faults, pods) }),
+    };
+  }
+
+  /** The agents apply a link fault to a replacement pod before it serves. */
+  #measuredLinks(faults: readonly FaultEvidence[], pods: readonly PodRecord[]): NetworkEvidence {
+    const network = measuredNetwork({}, this.#spec, faults, this.#times);
+    const uidsAt = (atMs: number) =>
+      Object.fromEntries(pods.filter(({ seenAtMs }) => seenAtMs <= atMs).map(({ pod, uid }) => [pod, uid]));
+    return { ...network, periods: network.periods.map((period) => ({ ...period, pods: uidsAt(period.toAtMs) })) };
+  }
+
+  get #times() {
+    return { startAtMs: loadFromMs, measureAtMs: measureFromMs, endMs: this.#world.nowMs };
+  }
+
+  /** Returns a time if it has passed, and otherwise null. */
+  #observed(atMs: number | null | undefined): number | null {
+    return atMs != null && atMs <= this.#world.nowMs ? atMs : null;
+  }
+
+  #faults(): FaultEvidence[] {
+    const ofLinks = linkFaultEvidence(this.#spec, this.#times).map((fault) => ({
+      ...fault,
+      leaderBefore: null,
+      actedAtMs: this.#observed(fault.actedAtMs),
+      healedAtMs: this.#observed(fault.healedAtMs),
+    }));
+    return this.#spec.faults.map(
+      (planned) => ofLinks.find(({ index }) => index === planned.index) ?? this.#memberFault(planned),
+    );
+  }
+
+  #memberFault(planned: PlannedFault): FaultEvidence {
+    const { index, kind, forMs } = planned;
+    const plannedAtMs = measureFromMs + planned.atMs;
+    const outages = this.#world.timeline.outages.filter((_, position) => kind === "upgrade" || position === index);
+    const begun = outages.filter(({ fromMs }) => this.#observed(fromMs) !== null);
+    return {
+      index,
+      kind,
+      ...("target" in planned ? { target: planned.target } : { image: images.upgraded }),
+      ...(forMs !== undefined && { forMs }),
+      plannedAtMs,
+      actedAtMs: this.#observed(plannedAtMs),
+      applied: outages.every((outage) => this.#observed(outage.fromMs + outage.forMs) !== null),
+      members: begun.flatMap((outage) => outage.members.map((member) => this.#hit(outage, member))),
+      leaderBefore: null,
+      leaderAfter: null,
+      leaderAfterAtMs: null,
+      observations: [],
+    };
+  }
+
+  #hit(outage: Outage, member: Member): FaultEvidence["members"][number] {
+    const { kind, fromMs, forMs } = outage;
+    const generation = this.#restartsOf(member).filter((earlier) => earlier.fromMs < fromMs).length;
+    const isReplaced = restarts(outage) && this.#observed(fromMs + replacementMs) !== null;
+    return {
+      pod: member.pod,
+      ordinal: member.ordinal,
+      role: "member",
+      uid: uidOf(member, generation),
+      goneAtMs: fromMs + (restarts(outage) ? replacementMs : 0),
+      replacementUid: isReplaced ? uidOf(member, generation + 1) : null,
+      readyAtMs: this.#readyAtMs(outage, member),
+      ...(kind === "pause" && { paused: true }),
+      ...(kind === "kill" && { crashed: true }),
+      ...(kind === "kill" && forMs > 0 && { down: { fromMs, untilMs: this.#observed(fromMs + forMs) } }),
+    };
+  }
+
+  #restartsOf(member: Member): Outage[] {
+    return this.#world.outagesOf(member).filter(restarts);
+  }
+
+  /** A killed pod is not ready again before its damaged container is. */
+  #readyAtMs({ kind, readyAtMs }: Outage, member: Member): number | null {
+    const [first] = this.#containerDamage(member);
+    return this.#observed(kind === "kill" && first?.fromMs === readyAtMs ? first.toMs : readyAtMs);
+  }
+
+  #containerDamage(member: Member): Interruption[] {
+    const { damage } = this.#world.timeline;
+    return damage?.subject === "container" && damage.member === member
+      ? interruptionsUntil(damage, this.#world.nowMs)
+      : [];
+  }
+
+  #pods(): PodRecord[] {
+    return this.#world.timeline.members.flatMap((member) => {
+      const replacements = this.#restartsOf(member).filter(
+        ({ fromMs }) => this.#observed(fromMs + replacementMs) !== null,
+      );
+      return [undefined, ...replacements].map((origin, generation) => this.#pod(member, generation, origin));
+    });
+  }
+
+  /** @param origin The outage that created the pod, unless it is the member's first one */
+  #pod(member: Member, generation: number, origin: Outage | undefined): PodRecord {
+    const { nowMs, timeline } = this.#world;
+    const seenAtMs = origin === undefined ? joinedAtMs : origin.fromMs + replacementMs;
+    const readyAtMs = origin === undefined ? joinedAtMs : this.#readyAtMs(origin, member);
+    const goneAtMs = this.#observed(this.#restartsOf(member)[generation]?.fromMs);
+    const image = origin?.kind === "upgrade" ? images.upgraded : images.old;
+    const isWhileServing = ({ fromMs }: Interruption) =>
+      readyAtMs !== null && fromMs >= readyAtMs && fromMs <= (goneAtMs ?? nowMs);
+    // Without a `ready` request, the kernel accepts the probes of a paused process.
+    const pauses = this.#world
+      .outagesOf(member)
+      .filter(
+        ({ kind, forMs }) => kind === "pause" && forMs > probeFailureMs && timeline.design.whileSyncing === "unready",
+      )
+      .map(({ fromMs, runsAtMs }) => ({ fromMs: fromMs + probeFailureMs, toMs: runsAtMs }));
+    const unready = {
+      node: pauses.filter(isWhileServing),
+      helper: this.#containerDamage(member).filter(isWhileServing),
+    };
+    const containers = Object.entries(unready).map(([name, periods]) => {
+      const unreadySinceMs = readyAtMs === null ? seenAtMs : periods.find(({ toMs }) => toMs > nowMs)?.fromMs;
+      return { name, image, digest: null, endedBefore: 0, ...(unreadySinceMs !== undefined && { unreadySinceMs }) };
+    });
+    const unreadyPeriods = [...unready.node, ...unready.helper].filter(({ toMs }) => toMs <= nowMs);
+    return {
+      pod: member.pod,
+      uid: uidOf(member, generation),
+      node: "local",
+      revision: image,
+      containers,
+      ...(unreadyPeriods.length > 0 && { unreadyPeriods }),
+      seenAtMs,
+      readyAtMs,
+      goneAtMs,
+      goneBecause: null,
+      ends: [],
+    };
+  }
+}
+
+const uidOf = ({ pod }: Member, generation: number): string => `uid-${pod}${generation === 0 ? "" : `-${generation}`}`;

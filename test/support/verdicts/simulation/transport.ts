@@ -1,0 +1,111 @@
+/** Carries the driver's requests to simulated members, in place of TCP connections. */
+import type { Dispatcher } from "undici";
+import type { Endpoint } from "../../../../schema/run/spec.ts";
+import { sleepUntil } from "../../../../workloads/core/clock.ts";
+import { UnreadableResponseError } from "../../../../workloads/core/connector.ts";
+import type { Connection } from "../../../../workloads/core/http-connection.ts";
+import { type Member, restarts } from "../timeline.ts";
+import type { Program, Response, World } from "./world.ts";
+
+const latencyMs = 2;
+const refused = Object.assign(new Error("connection refused"), { code: "ECONNREFUSED" });
+const reset = new Error("connection reset");
+
+export const endpointOf = ({ ordinal, pod }: Member): Endpoint => ({
+  group: "member",
+  ordinal,
+  pod,
+  url: `http://${pod}:8080`,
+});
+
+/**
+ * Returns a member once it can answer a recorder's query.
+ *
+ * @throws Error if the member is down, stays paused for `limitMs`, or is syncing
+ */
+export async function query(world: World, { ordinal }: Endpoint, limitMs: number): Promise<Member> {
+  const member = world.member(ordinal);
+  const outage = world.stoppedBy(member);
+  if (outage !== undefined) {
+    if (restarts(outage)) throw refused;
+    await sleepUntil(world.clock, 1000 * Math.min(outage.runsAtMs, world.nowMs + limitMs));
+    if (world.stoppedBy(member) !== undefined) throw new Error(`no answer within ${limitMs} ms`);
+  }
+  if (world.isUnavailable(member)) throw new UnreadableResponseError("status 503");
+  return member;
+}
+
+type Server = (member: Member, request: Dispatcher.DispatchOptions) => Response | Promise<Response>;
+
+function serverOf(world: World, program: Program): Server {
+  const { design, damage } = world.timeline;
+  const random = world.newRandom();
+  return (member, { method, path, body }) => {
+    if (world.isUnavailable(member)) return { status: 503 };
+    if (path === "/") return { status: 200 };
+    const operation = method === "GET" ? "read" : "write";
+    const isDamaged = operation === damage?.operation;
+    if (isDamaged && world.fails("endpoint", world.nowMs, member)) return { status: 500 };
+    // The driver does not retry this status, so the share of failed operations is that of failed requests.
+    if (random.next() < design.rejectedShare || (isDamaged && world.fails("operation", world.nowMs)))
+      return { status: 422 };
+    const key = path.slice(1);
+    return operation === "read" ? program.read(member, key) : program.write(member, key, String(body));
+  };
+}
+
+class SimulatedConnection implements Pick<Connection, "send" | "end"> {
+  readonly #world: World;
+  readonly #member: Member;
+  readonly #serve: Server;
+  readonly #cancelCrash: (() => void) | undefined;
+  #handler: Dispatcher.DispatchHandler | undefined;
+
+  constructor(world: World, member: Member, serve: Server, onClose: (connection: SimulatedConnection) => void) {
+    this.#world = world;
+    this.#member = member;
+    this.#serve = serve;
+    const crash = world.outagesOf(member).find((outage) => restarts(outage) && outage.fromMs > world.nowMs);
+    const close = () => {
+      void this.end();
+      onClose(this);
+    };
+    this.#cancelCrash = crash && world.at(crash.fromMs, close);
+  }
+
+  send(request: Dispatcher.DispatchOptions, handler: Dispatcher.DispatchHandler): void {
+    const world = this.#world;
+    this.#handler = handler;
+    world.at((world.stoppedBy(this.#member)?.runsAtMs ?? world.nowMs) + latencyMs, async () => {
+      if (this.#handler !== handler) return;
+      const { status, body = "" } = await this.#serve(this.#member, request);
+      if (this.#handler !== handler) return;
+      this.#handler = undefined;
+      handler.onResponseStart?.(controller, status, {});
+      handler.onResponseData?.(controller, Buffer.from(body));
+      handler.onResponseEnd?.(controller, {});
+    });
+  }
+
+  async end(): Promise<void> {
+    const handler = this.#handler;
+    this.#handler = undefined;
+    this.#cancelCrash?.();
+    queueMicrotask(() => handler?.onResponseError?.(controller, reset));
+  }
+}
+
+/** The driver does not use the controller of a request. */
+const controller = {} as Dispatcher.DispatchController;
+
+/** Returns a substitute for `Connection.open`. */
+export function connectionOpener(world: World, program: Program) {
+  const serve = serverOf(world, program);
+  return async (url: URL, onClose: (connection: SimulatedConnection) => void): Promise<SimulatedConnection> => {
+    const member = world.member(Number(url.hostname.split("-").at(-1)));
+    await sleepUntil(world.clock, 1000 * (world.nowMs + latencyMs));
+    const outage = world.stoppedBy(member);
+    if (outage !== undefined && restarts(outage)) throw refused;
+    return new SimulatedConnection(world, member, serve, onClose);
+  };
+}

@@ -1,0 +1,161 @@
+/** Resolves the shares and indexes of a scenario to times and members. Times are milliseconds on the virtual clock. */
+import { type Design, reportsFinal, showsProposals, showsVotes } from "./designs.ts";
+import type { DrawnDamage, DrawnFault, Scenario, Subject } from "./scenarios.ts";
+
+export const loadFromMs = 100_000_000;
+export const measureFromMs = loadFromMs + 5_000;
+/** The time that Kubernetes needs to start a pod. */
+export const podStartMs = 2_000;
+/** The limits of experiment files for the length of a fault, and for the time between two faults of a member. */
+const shortestFaultMs = 2_000;
+const longestPauseMs = 20_000;
+const shortestRestMs = 2_000;
+/** An experiment file must end its faults before its load. */
+const marginMs = 100;
+
+export interface Member {
+  readonly ordinal: number;
+  readonly pod: string;
+  readonly weight: number;
+  readonly delayMs: number;
+}
+
+/** A fault, or the step of an upgrade that replaces one member. */
+export interface Outage {
+  readonly kind: DrawnFault["kind"] | "upgrade";
+  readonly members: readonly Member[];
+  readonly fromMs: number;
+  readonly forMs: number;
+  /** The times at which the members run again, are ready, and take part again. */
+  readonly runsAtMs: number;
+  readonly readyAtMs: number;
+  readonly syncedAtMs: number;
+}
+
+export interface Damage extends Pick<DrawnDamage, "operation" | "pattern" | "kept" | "periodMs"> {
+  readonly subject: Subject;
+  readonly member: Member;
+  readonly fromMs: number;
+}
+
+export interface Timeline extends Omit<Scenario, "damage"> {
+  /** The members from the nearest to the farthest. The first one is the initial leader or the fixed proposer. */
+  readonly members: readonly Member[];
+  readonly loadToMs: number;
+  /** The outages in the order in which they end. */
+  readonly outages: readonly Outage[];
+  readonly damage: Damage | null;
+}
+
+type Network = Omit<Timeline, "outages" | "damage">;
+
+export const restarts = ({ kind }: Pick<Outage, "kind">): boolean => kind === "kill" || kind === "upgrade";
+export const isUpgraded = ({ outages }: Timeline): boolean => outages[0]?.kind === "upgrade";
+const memberAt = (members: readonly Member[], index: number) => members[index % members.length] as Member;
+export const weightOf = (members: readonly Member[]): number => members.reduce((sum, { weight }) => sum + weight, 0);
+
+export function timelineOf(scenario: Scenario): Timeline {
+  const { design, experiment, damage } = scenario;
+  const isWeighted = design.kind === "chain" && design.proposers === "weighted";
+  const members = experiment.ordinals
+    .filter((ordinal) => ordinal < design.members)
+    .map((ordinal, index) => ({
+      ordinal,
+      pod: `member-${ordinal}`,
+      weight: isWeighted ? 2 ** (index % 3) : 1,
+      delayMs: (design.delayMs * index) / (design.members - 1),
+    }));
+  const network = { ...scenario, members, loadToMs: measureFromMs + 1000 * experiment.measureSeconds };
+  const outages =
+    experiment.upgradeStart === null ? placeFaults(network) : placeUpgrade(network, experiment.upgradeStart);
+  outages.sort((one, other) => one.runsAtMs - other.runsAtMs);
+  return { ...network, outages, damage: damage && placeDamage(network, outages, damage) };
+}
+
+/** Returns the time from the release of a stopped member until its pod is ready. */
+const startupMs = ({ whileSyncing, syncMs }: Design): number => podStartMs + (whileSyncing === "unready" ? syncMs : 0);
+
+function outageOf(design: Design, planned: Pick<Outage, "kind" | "members" | "fromMs" | "forMs">): Outage {
+  const toMs = planned.fromMs + planned.forMs;
+  if (!restarts(planned)) return { ...planned, runsAtMs: toMs, readyAtMs: toMs, syncedAtMs: toMs };
+  const runsAtMs = toMs + podStartMs;
+  return { ...planned, runsAtMs, readyAtMs: toMs + startupMs(design), syncedAtMs: runsAtMs + design.syncMs };
+}
+
+/** Gives each fault a part of the measure phase. A fault is left out if its members would not be ready for the next. */
+function placeFaults({ design, experiment, members, loadToMs }: Network): Outage[] {
+  const { faults, faultsOverlap } = experiment;
+  const partMs = (loadToMs - measureFromMs) / (faultsOverlap ? 1 : faults.length);
+  return faults.flatMap((fault, index) => {
+    const { kind, victims, start, length } = fault;
+    const isFollowed = !faultsOverlap && index < faults.length - 1;
+    const restMs = Math.max(shortestRestMs, restarts(fault) ? startupMs(design) : 0);
+    const usableMs = partMs - marginMs - (isFollowed ? restMs : 0);
+    if (usableMs < shortestFaultMs) return [];
+    const offsetMs = start * (usableMs - shortestFaultMs);
+    const fromMs = Math.floor(measureFromMs + (faultsOverlap ? 0 : index * partMs) + offsetMs);
+    const isRestartOnly = kind === "kill" && length === 0;
+    const forMs = isRestartOnly ? 0 : Math.max(shortestFaultMs, Math.floor(length * (usableMs - offsetMs)));
+    const half = Math.floor(members.length / 2);
+    const count = { one: 1, half, all: kind === "partition" ? half : members.length }[victims];
+    const hit = faultsOverlap
+      ? [memberAt(members, index)]
+      : Array.from({ length: count }, (_, place) => memberAt(members, fault.firstVictim + place));
+    const excessMs = kind === "pause" ? Math.max(0, forMs - longestPauseMs) : 0;
+    return outageOf(design, { kind, members: hit, fromMs: fromMs + excessMs, forMs: forMs - excessMs });
+  });
+}
+
+/** Replaces as many members, one after another, as can be ready before the load ends. */
+function placeUpgrade({ design, members, loadToMs }: Network, start: number): Outage[] {
+  const stepMs = startupMs(design) + marginMs;
+  const upgraded = members.slice(0, Math.floor((loadToMs - measureFromMs) / stepMs));
+  const firstMs = measureFromMs + Math.floor(start * (loadToMs - measureFromMs - upgraded.length * stepMs));
+  return upgraded.map((member, index) =>
+    outageOf(design, { kind: "upgrade", members: [member], fromMs: firstMs + index * stepMs, forMs: 0 }),
+  );
+}
+
+function hasSubject(design: Design, subject: Subject): boolean {
+  if (design.kind === "store") return ["progress", "operation", "endpoint", "member", "container"].includes(subject);
+  if (subject === "finality") return reportsFinal(design);
+  if (subject === "votes") return showsVotes(design);
+  if (subject === "proposals") return showsProposals(design);
+  return subject !== "validator" || showsVotes(design) || showsProposals(design);
+}
+
+function isNeededForBlocks(member: Member, members: readonly Member[], design: Design): boolean {
+  if (design.kind === "store" || design.finality !== "immediate") return false;
+  const otherWeights = members.filter((other) => other !== member).map(({ weight }) => weight);
+  const unseatedWeight = design.names === "committee" ? Math.max(...otherWeights) : 0;
+  return 3 * member.weight >= weightOf(members) - unseatedWeight;
+}
+
+/** These subjects can be damaged from the start, because their peers show what is normal. */
+export const hasPeers = (subject: Subject): boolean => ["member", "proposals", "validator"].includes(subject);
+
+function placeDamage({ design, members, loadToMs }: Network, outages: readonly Outage[], drawn: DrawnDamage): Damage {
+  const { onset, pattern, periodMs } = drawn;
+  const cause = onset === "after the faults" ? outages.at(-1) : undefined;
+  const member = memberAt(cause?.members ?? members, drawn.victim);
+  // A vote that every block needs is never missing from one. Its loss is a halt, which is damage of `progress`.
+  const isHalt = (one: Subject) =>
+    (one === "votes" || one === "validator") && isNeededForBlocks(member, members, design);
+  const subject = drawn.subjects.find((one) => hasSubject(design, one) && !isHalt(one)) ?? "progress";
+  const spontaneousMs = measureFromMs + Math.floor(drawn.start * (loadToMs - measureFromMs));
+  const isInitial = onset === "before the load" && hasPeers(subject);
+  const onsetMs = cause?.runsAtMs ?? (isInitial ? loadFromMs - 5_000 : spontaneousMs);
+  // An unready container would hold up the remaining faults.
+  const earliestMs = subject === "container" ? Math.max(...outages.map(({ readyAtMs }) => readyAtMs)) : 0;
+  // A follower that redirects writes has only reads to fail at.
+  const servesOnlyReads = subject === "endpoint" && design.kind === "store" && design.followers === "redirect";
+  return {
+    subject,
+    member,
+    operation: servesOnlyReads ? "read" : drawn.operation,
+    fromMs: Math.max(onsetMs, earliestMs),
+    pattern,
+    kept: pattern === "permanent" ? 0 : drawn.kept,
+    periodMs,
+  };
+}

@@ -1,0 +1,98 @@
+/** Decides from the construction of a scenario alone whether its network is sound, damaged, or a matter of opinion. */
+import { longestRoundMs, namesSigners, showsProposals } from "./designs.ts";
+import {
+  backOffMs,
+  eventIntervalMs,
+  longestGapMs,
+  recoverLimitMs,
+  recoveryTimeMs,
+  syncTimeMs,
+  timeoutMs,
+} from "./pace.ts";
+import { hitsSingleEvents, interruptionMs, isGrowingLag } from "./patterns.ts";
+import { type Damage, hasPeers, loadFromMs, type Timeline } from "./timeline.ts";
+
+/** The cases in which users may disagree about the right verdict. They are counted, but not judged. */
+export const opinions = {
+  moderate: "The subject keeps between half and nine tenths of its former share.",
+  slight:
+    "It keeps over nine tenths, but gets worse, stops for 5 s, fails requests, loses transactions or becomes unready.",
+  brief: "Its interruptions or its lag stay under 5 s, five of its usual intervals, or twice a pause of the design.",
+  early: "Partial damage of a subject without peers begins, or a fault does, before 10 s and ten events of load.",
+  late: "Less than 10 s, ten events or one period of undisturbed load follow the onset. Permanent damage needs three events, and nothing if it precedes the load or outlasts a fault.",
+  slow: "The network may need longer than `recover`, but not twice as long, or a member syncs for over 10 s without `recover`.",
+  unseen: "By design, a working validator neither proposes nor has its votes in any block.",
+} as const;
+export type Opinion = keyof typeof opinions;
+
+export type Truth = "sound" | "damaged";
+export const isOpinion = (label: Truth | Opinion): label is Opinion => label in opinions;
+
+const keptShare = { damagedBelow: 0.5, soundAbove: 0.9 };
+const noticeable = { ms: 5_000, intervals: 5, pauses: 2 };
+const enoughLoad = { ms: 10_000, events: 10, eventsIfPermanent: 3 };
+const usualSyncMs = 10_000;
+
+export function truthOf(timeline: Timeline): Truth | Opinion {
+  // Damage counts only in a network that would be sound without it, so that nothing else explains a failure.
+  const undamaged = truthWithoutDamage(timeline);
+  if (timeline.damage === null) return undamaged;
+  if (undamaged !== "sound") return undamaged === "damaged" ? "slow" : undamaged;
+  const severity = severityOf(timeline, timeline.damage);
+  if (severity === "damaged") return whyLoadHides(timeline, timeline.damage) ?? severity;
+  // Harmless damage can still delay the recovery by an interruption and a round.
+  const delayedMs = recoveryTimeMs(timeline) + noticeable.ms + longestGapMs(timeline);
+  return severity === "sound" && delayedMs > (recoverLimitMs(timeline) ?? delayedMs) ? "slow" : severity;
+}
+
+function truthWithoutDamage(timeline: Timeline): Truth | Opinion {
+  const { design, outages } = timeline;
+  const recoverMs = recoverLimitMs(timeline);
+  if (design.kind === "chain" && namesSigners(design) && design.closesAtQuorum && !showsProposals(design))
+    return "unseen";
+  const last = outages.at(-1);
+  if (last === undefined) return "sound";
+  if (recoverMs === null) return syncTimeMs(timeline) <= usualSyncMs ? "sound" : "slow";
+  if (recoveryTimeMs(timeline) <= recoverMs) return "sound";
+  const haltMs = last.members.length === design.members ? last.syncedAtMs - last.readyAtMs : 0;
+  return haltMs > 2 * Math.max(recoverMs + timeoutMs(timeline), longestGapMs(timeline)) ? "damaged" : "slow";
+}
+
+function severityOf(timeline: Timeline, damage: Damage): Truth | Opinion {
+  const { design, loadToMs } = timeline;
+  const { subject, pattern, kept } = damage;
+  if (pattern === "permanent") return "damaged";
+  const noticeableMs = Math.max(
+    noticeable.ms,
+    noticeable.intervals * eventIntervalMs(timeline, damage),
+    design.kind === "chain" ? noticeable.pauses * longestRoundMs(design) : 0,
+  );
+  if (kept > keptShare.soundAbove) {
+    const isRoutine = !["inclusion", "account", "operation", "endpoint", "container"].includes(subject);
+    // With fewer events in a period, one missed event would cost more than a tenth.
+    const hasManyEvents = damage.periodMs >= enoughLoad.events * eventIntervalMs(timeline, damage);
+    const isBrief = hitsSingleEvents(damage) || (hasManyEvents && interruptionMs(damage) < noticeable.ms);
+    return design.kind === "chain" && pattern !== "growing" && isRoutine && isBrief ? "sound" : "slight";
+  }
+  // A lag that grows without bound is damage, although its subject may do most of its work.
+  if (isGrowingLag(damage)) return (1 - kept) * (loadToMs - damage.fromMs) >= noticeableMs ? "damaged" : "brief";
+  if (kept >= keptShare.damagedBelow) return "moderate";
+  return hitsSingleEvents(damage) || interruptionMs(damage) >= noticeableMs ? "damaged" : "brief";
+}
+
+function whyLoadHides(timeline: Timeline, damage: Damage): Opinion | undefined {
+  const { outages, loadToMs } = timeline;
+  const { subject, pattern, fromMs, periodMs } = damage;
+  const events = pattern === "permanent" ? enoughLoad.eventsIfPermanent : enoughLoad.events;
+  const neededMs = Math.max(enoughLoad.ms, events * eventIntervalMs(timeline, damage));
+  if (pattern === "permanent") {
+    const isToBeChecked = fromMs < loadFromMs || outages.some(({ readyAtMs }) => fromMs <= readyAtMs);
+    return isToBeChecked || loadToMs - fromMs >= neededMs ? undefined : "late";
+  }
+  const normalToMs = Math.min(fromMs, ...outages.map((outage) => outage.fromMs));
+  if (!hasPeers(subject) && normalToMs - loadFromMs < neededMs) return "early";
+  const severeFromMs = fromMs + (pattern === "growing" && !isGrowingLag(damage) ? periodMs : 0);
+  const calmFromMs = Math.max(loadFromMs, ...outages.map(({ syncedAtMs }) => syncedAtMs + backOffMs(timeline)));
+  const cycleMs = hitsSingleEvents(damage) || isGrowingLag(damage) ? 0 : periodMs;
+  return loadToMs - Math.max(severeFromMs, calmFromMs) >= Math.max(neededMs, cycleMs) ? undefined : "late";
+}
