@@ -2,19 +2,15 @@ import { describe, expect, test } from "vitest";
 import { isExhaustive, testSeed } from "../../support/level.ts";
 import { type Case, drawCases, isRight, type JudgedCase, judgeScenario } from "../../support/verdicts/cases.ts";
 import { isNewError, knownErrorOf, maxInvalidShare } from "../../support/verdicts/known-errors.ts";
+import { isGrowingLag } from "../../support/verdicts/patterns.ts";
 import { repeatCommand } from "../../support/verdicts/scenario-files.ts";
 import { timelineOf } from "../../support/verdicts/timeline.ts";
 
-/** Short runs with few blocks and timers cost a quarter of the average CPU time. */
-function isCheap({ scenario: { design, experiment } }: Case): boolean {
-  const hasFewBlocks = design.kind === "store" || design.blockMs >= 300;
-  return (
-    hasFewBlocks &&
-    design.members <= 4 &&
-    experiment.measureSeconds <= 60 &&
-    experiment.workers === 1 &&
-    experiment.arrival !== "closed"
-  );
+/** Estimates the CPU time of a case. Fast blocks are numerous, and slow ones make the run wait longer. */
+function costOf({ scenario: { design, experiment } }: Case): number {
+  const { measureSeconds, arrival, workers } = experiment;
+  const blocks = design.kind === "store" ? 1 : 1 + 300 / design.blockMs + design.blockMs / 3_000;
+  return (30 + measureSeconds) * (arrival === "closed" ? 2 : 1) * workers * design.members * blocks;
 }
 
 function kindOf({ scenario, truth }: Case): string {
@@ -24,6 +20,7 @@ function kindOf({ scenario, truth }: Case): string {
       ? `sound chain, ${design.finality} finality, blocks ${design.blocks}`
       : `sound store, ${design.reads} reads`;
   if (damage === null) return `${design.kind} that misses \`recover\``;
+  if (isGrowingLag(damage)) return `${design.kind} with a growing lag of ${damage.subject}`;
   return `${design.kind} with ${damage.pattern === "permanent" ? "permanent" : "partial"} damage of ${damage.subject}`;
 }
 
@@ -43,8 +40,9 @@ function lineOf(judged: JudgedCase): string {
   return `${id} ${kindOf(judged)}: ${verdict}${error} after ${Math.round(waitedMs / 1000)} s${others.join("")}\n`;
 }
 
-test("the first cheap case of each kind gets its recorded verdict, property states and simulated wait", async () => {
-  const byKind = Map.groupBy(drawCases(1, 1_000).cases.filter(isCheap), kindOf);
+test("the cheapest case of each kind gets its recorded verdict, property states and simulated wait", async () => {
+  const cheapestFirst = drawCases(1, 1_000).cases.sort((one, other) => costOf(one) - costOf(other));
+  const byKind = Map.groupBy(cheapestFirst, kindOf);
   const judged = await judgeAll([...byKind.keys()].sort().flatMap((kind) => byKind.get(kind)?.[0] ?? []));
   expect(newErrorsIn(judged)).toEqual([]);
   await expect(judged.map(lineOf).join("")).toMatchFileSnapshot("slice.snap");
