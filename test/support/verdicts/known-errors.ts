@@ -106,6 +106,12 @@ export const knownErrors: readonly KnownError[] = [
     matches: ({ damage }) => damage !== null && damage.pattern !== "permanent",
   },
   {
+    name: "dead-endpoint",
+    description: "One member fails every request of an operation.",
+    verdict: "pass",
+    matches: hasDamageOf("endpoint"),
+  },
+  {
     name: "usual-pauses",
     description: "Pauses that the design has from the start count as relapses.",
     verdict: "fail",
@@ -131,7 +137,7 @@ export const knownErrors: readonly KnownError[] = [
 /** The laws that the current rules break. Each has a counterexample in the same folder. */
 export const brokenLaws: readonly string[] = ["more-damage", "longer-outage", "as-at-the-start", "workers"];
 
-/** The current rules give no verdict in about a sixth of the cases. This limit leaves room for chance. */
+/** The current rules give no verdict in about a seventh of the cases. This limit leaves room for chance. */
 export const maxInvalidShare = 0.25;
 
 export const exampleFile = (name: string): string => `test/fixtures/known-errors/${name}.json`;
