@@ -1,10 +1,10 @@
 import { describe, expect, test } from "vitest";
-import { isExhaustive, testSeed } from "../../support/level.ts";
-import { type Case, drawCases, isRight, type JudgedCase, judgeScenario } from "../../support/verdicts/cases.ts";
-import { isNewError, knownErrorOf, maxInvalidShare } from "../../support/verdicts/known-errors.ts";
-import { isGrowingLag } from "../../support/verdicts/patterns.ts";
-import { repeatCommand } from "../../support/verdicts/scenario-files.ts";
-import { timelineOf } from "../../support/verdicts/timeline.ts";
+import { isExhaustive, testSeed } from "../../../support/level.ts";
+import { type Case, drawCases, isRight, type JudgedCase, judgeScenario } from "../../../support/verdicts/cases.ts";
+import { isNewError, knownErrorOf, maxInvalidShare } from "../../../support/verdicts/known-errors.ts";
+import { isGrowingLag } from "../../../support/verdicts/patterns.ts";
+import { repeatCommand } from "../../../support/verdicts/scenario-files.ts";
+import { timelineOf } from "../../../support/verdicts/timeline.ts";
 
 /** Estimates the CPU time of a case. Fast blocks are numerous, and slow ones make the run wait longer. */
 function costOf({ scenario: { design, experiment } }: Case): number {

@@ -1,10 +1,10 @@
 import { assert, expect, test } from "vitest";
-import { sliceOf } from "../../support/slice.ts";
-import { judgeScenario } from "../../support/verdicts/cases.ts";
-import { exampleFile, knownErrorOf, knownErrors } from "../../support/verdicts/known-errors.ts";
-import { readScenarios } from "../../support/verdicts/scenario-files.ts";
-import { timelineOf } from "../../support/verdicts/timeline.ts";
-import { isOpinion, truthOf } from "../../support/verdicts/truth.ts";
+import { sliceOf } from "../../../support/slice.ts";
+import { judgeScenario } from "../../../support/verdicts/cases.ts";
+import { exampleFile, knownErrorOf, knownErrors } from "../../../support/verdicts/known-errors.ts";
+import { readScenarios } from "../../../support/verdicts/scenario-files.ts";
+import { timelineOf } from "../../../support/verdicts/timeline.ts";
+import { isOpinion, truthOf } from "../../../support/verdicts/truth.ts";
 
 test.each(sliceOf(knownErrors, 3))(
   "expected failure: the example of $name gets the verdict $verdict",

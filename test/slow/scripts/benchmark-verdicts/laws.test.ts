@@ -1,10 +1,10 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { isExhaustive, testSeed } from "../../support/level.ts";
-import { caseCount, sliceOf } from "../../support/slice.ts";
-import { brokenLaws, exampleFile } from "../../support/verdicts/known-errors.ts";
-import { laws, obeys, propertyOf } from "../../support/verdicts/laws.ts";
-import { readScenarios } from "../../support/verdicts/scenario-files.ts";
+import { isExhaustive, testSeed } from "../../../support/level.ts";
+import { caseCount, sliceOf } from "../../../support/slice.ts";
+import { brokenLaws, exampleFile } from "../../../support/verdicts/known-errors.ts";
+import { laws, obeys, propertyOf } from "../../../support/verdicts/laws.ts";
+import { readScenarios } from "../../../support/verdicts/scenario-files.ts";
 
 const seed = isExhaustive ? testSeed : 1;
 

@@ -1,6 +1,6 @@
 import { globSync, statSync } from "node:fs";
 import { expect, test } from "vitest";
-import { archiveOf, corpusFolder, judgeArchive, readCorpusTable } from "../../support/verdicts/corpus.ts";
+import { archiveOf, corpusFolder, judgeArchive, readCorpusTable } from "../../../support/verdicts/corpus.ts";
 
 const rows = Object.entries(readCorpusTable());
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { confidenceBounds, renderTables } from "../../../scripts/benchmark-verdicts/tables.ts";
-import { drawCases, type JudgedCase } from "../../support/verdicts/cases.ts";
+import { confidenceBounds, renderTables } from "../../../../scripts/benchmark-verdicts/tables.ts";
+import { drawCases, type JudgedCase } from "../../../support/verdicts/cases.ts";
 
 test.each([
   { count: 0, total: 2_000, low: 0, high: 1 - 0.025 ** (1 / 2_000) },

@@ -1,10 +1,10 @@
 import { globSync, readFileSync } from "node:fs";
 import { assert, describe, expect, test } from "vitest";
-import { drawCases } from "../../support/verdicts/cases.ts";
-import { failsEvent, workedUntilMs } from "../../support/verdicts/patterns.ts";
-import { type DrawnDamage, drawScenario, type Scenario, subjects } from "../../support/verdicts/scenarios.ts";
-import { type Damage, timelineOf } from "../../support/verdicts/timeline.ts";
-import { truthOf } from "../../support/verdicts/truth.ts";
+import { drawCases } from "../../../support/verdicts/cases.ts";
+import { failsEvent, workedUntilMs } from "../../../support/verdicts/patterns.ts";
+import { type DrawnDamage, drawScenario, type Scenario, subjects } from "../../../support/verdicts/scenarios.ts";
+import { type Damage, timelineOf } from "../../../support/verdicts/timeline.ts";
+import { truthOf } from "../../../support/verdicts/truth.ts";
 
 const { cases } = drawCases(1, 300);
 
