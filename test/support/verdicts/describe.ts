@@ -1,5 +1,6 @@
 import { formatMs } from "../../../analysis/report/format.ts";
 import type { Design } from "./designs.ts";
+import { recoverLimitMs } from "./pace.ts";
 import { measureFromMs, type Timeline } from "./timeline.ts";
 
 const namesOf = (traits: Readonly<Record<string, boolean>>): string[] =>
@@ -34,13 +35,16 @@ export function traitsOf(design: Design): string[] {
 }
 
 /** Returns lines that describe what happens in a scenario. Times count from the start of the measure phase. */
-export function describeTimeline({ design, experiment, outages, damage }: Timeline): string[] {
+export function describeTimeline(timeline: Timeline): string[] {
+  const { design, experiment, outages, damage } = timeline;
+  const recoverMs = recoverLimitMs(timeline);
   const timeOf = (atMs: number): string => `${((atMs - measureFromMs) / 1000).toFixed(1)} s`;
   const lines = [
     `Design: ${Object.entries(design)
       .map(([name, value]) => `${name}=${value}`)
       .join(", ")}`,
     `Load: ${experiment.arrival}, for ${experiment.measureSeconds} s`,
+    ...(recoverMs === null ? [] : [`Deadline for the recovery: ${formatMs(recoverMs)}`]),
     ...outages.map(
       ({ kind, members, fromMs, syncedAtMs }) =>
         `At ${timeOf(fromMs)}: ${kind} of ${members.map(({ pod }) => pod).join(", ")}; back in service at ${timeOf(syncedAtMs)}`,

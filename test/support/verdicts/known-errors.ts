@@ -112,6 +112,12 @@ export const knownErrors: readonly KnownError[] = [
     matches: hasDamageOf("endpoint"),
   },
   {
+    name: "missed-deadline",
+    description: "A network needs more than twice as long as `recover` allows.",
+    verdict: "pass",
+    matches: ({ damage }) => damage === null,
+  },
+  {
     name: "usual-pauses",
     description: "Pauses that the design has from the start count as relapses.",
     verdict: "fail",
