@@ -184,8 +184,8 @@ export const chain: BuiltInChecker<ChainObservations | null> = {
     const reader = worker.system.blocks?.(parameters);
     if (reader === undefined)
       throw new Error(`the system ${system} sets hasBlocks, but its connector exports no blocks().`);
-    return (await import("./record.ts")).record(worker, settings, reader);
+    return (await import("./record/record.ts")).record(worker, settings, reader);
   },
   read: async (files) => (await import("./read-observations.ts")).readChainObservations(files),
-  judge: async (run) => run.spec.chain && (await import("./judge.ts")).judge(run, run.spec.chain),
+  judge: async (run) => run.spec.chain && (await import("./judge/judge.ts")).judge(run, run.spec.chain),
 };

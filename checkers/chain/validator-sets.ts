@@ -3,8 +3,8 @@ import { messageOf } from "../../schema/errors.ts";
 import type { Endpoint } from "../../schema/run/spec.ts";
 import { normalizeHex } from "../../workloads/core/hex.ts";
 import type { UnseatedReason, ValidatorSet } from "../../workloads/core/validator-set.ts";
-import type { ChainLog } from "./observation-log.ts";
 import type { ChainObservations } from "./read-observations.ts";
+import type { ChainLog } from "./record/observation-log.ts";
 
 /** The validator sets from the start of the run up to a height. */
 export interface SetHistory {

@@ -2,7 +2,7 @@ import { readFile } from "node:fs/promises";
 import { describe, expect, test } from "vitest";
 import { reasons } from "../../../../analysis/checks/check-texts.ts";
 import { dataChecks, executionChecks } from "../../../../analysis/checks/validity.ts";
-import { fixes as chainFixes } from "../../../../checkers/chain/run.ts";
+import { fixes as chainFixes } from "../../../../checkers/chain/judge/run.ts";
 import { fixes as durabilityFixes } from "../../../../checkers/durability/validity.ts";
 import { builtInCheckers } from "../../../../checkers/index.ts";
 import { fixes as historyFixes } from "../../../../checkers/linearizability/judge.ts";

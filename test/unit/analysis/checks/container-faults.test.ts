@@ -3,7 +3,7 @@ import { podsReplaced } from "../../../../analysis/metrics/links.ts";
 import { failureAdvice } from "../../../../analysis/report/advice.ts";
 import { describeFaults } from "../../../../analysis/report/fault-narrative.ts";
 import { faultText } from "../../../../analysis/report/fault-text.ts";
-import { faultReleaseTimes } from "../../../../checkers/chain/settle-period.ts";
+import { faultReleaseTimes } from "../../../../checkers/chain/judge/settle-period.ts";
 import { faultPeriods } from "../../../../checkers/shared/fault-periods.ts";
 import type { PodRecord } from "../../../../schema/network/member-pods.ts";
 import type { FaultEvidence } from "../../../../schema/run/spec.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { BlockIndex } from "../../../../checkers/chain/block-index.ts";
+import { BlockIndex } from "../../../../checkers/chain/record/block-index.ts";
 
 function firstOrphanOf(isLinked: (height: number) => boolean) {
   const index = new BlockIndex();

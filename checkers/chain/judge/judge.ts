@@ -1,0 +1,238 @@
+import type { BuiltInJudgement } from "../../../analysis/checkers/judgement.ts";
+import type { AnalyzedRun } from "../../../analysis/checkers/recorded-run.ts";
+import { haltingStolenShare, wasShortOfCpu } from "../../../analysis/checks/cpu-starvation.ts";
+import { formatCount, formatMs, formatNames, formatTenths } from "../../../analysis/report/format.ts";
+import type { MeasuredSystem } from "../../../schema/checkers/measured-system.ts";
+import { comparedPods, podsWithChain, withoutGroupPods } from "../../../schema/network/groups.ts";
+import { isTwin } from "../../../schema/network/validators.ts";
+import { splitMetric } from "../../../schema/objectives/metric-names.ts";
+import type { TextTable } from "../../../schema/results/summary.ts";
+import { executedUpgrades } from "../../../schema/results/upgrades.ts";
+import { systemOf } from "../../../schema/systems/index.ts";
+import { podNameOf } from "../../shared/pod-names.ts";
+import { HeightTimeline, PeakHeight } from "../heights.ts";
+import type { ChainObservations } from "../read-observations.ts";
+import { exemptValidators } from "../record/validator-watch.ts";
+import { chainSection } from "../report/report-section.ts";
+import { type ChainProperty, propertyTitles, termsOf } from "../terms.ts";
+import { setHistoryOf } from "../validator-sets.ts";
+import { judgeAgreement } from "./agreement.ts";
+import { measureBlockTimes, measureReorgs } from "./block-metrics.ts";
+import { judgeCatchUp, type MemberProgress, measureMemberProgress } from "./catch-up.ts";
+import { judgeCoverage } from "./coverage.ts";
+import { FinalBlocks } from "./final-blocks.ts";
+import { whyMisconfigured, whyTablesIncomplete } from "./observation-checks.ts";
+import { judgeEquivocation, judgeParticipation } from "./participation.ts";
+import { longestQuorumGapMs } from "./quorum-gap.ts";
+import { judgeRecovery } from "./recovery.ts";
+import { judgeRetention } from "./retention.ts";
+import { type ChainFindings, type ChainRun, emptyFindings, fixes } from "./run.ts";
+import { weightsDueAt } from "./set-changes.ts";
+import { signedBlocksOf } from "./signed-blocks.ts";
+import { TransactionLookup } from "./transaction-lookup.ts";
+import { judgeTransactions, reportReversals } from "./transactions.ts";
+import { describeByzantineShare, judgeTwins } from "./twins.ts";
+
+const maxMemberRows = 12;
+
+type JudgeInput = Pick<
+  AnalyzedRun<ChainObservations | null>,
+  "spec" | "experiment" | "faults" | "measureFromMs" | "startAtMs" | "workers" | "objectives" | "observations"
+> &
+  Partial<Pick<AnalyzedRun, "conductor">>;
+
+/** Evaluates each property of a chain or a replicated log. */
+export function judge(analyzed: JudgeInput, settings: ChainRun["settings"]): BuiltInJudgement {
+  const { experiment, spec } = analyzed;
+  const run = createChainRun(analyzed, settings);
+  const twins = spec.endpoints.filter(isTwin);
+  const titles = propertyTitles(run.terms, run.faults.length > 0);
+  const findings = emptyFindings();
+  const hasTransactions = run.workers.some(({ chain_transactions }) => chain_transactions.rows > 0);
+  if (twins.length === 0) findings.notApplicable.push("twins");
+  if (!hasTransactions) {
+    findings.notApplicable.push("inclusion", "uniqueness");
+    findings.blindSpots.push(`lost ${run.terms.transactions}: no operation of the workload has \`transaction\``);
+  }
+  const system = systemOf(experiment.network);
+  const finality = system.finality?.(experiment.network);
+  // The evm preset finds validators only in the blocks of some consensus algorithms.
+  const { proposer, signers } = run.all.chain_validators.texts;
+  const namesValidators = finality?.namesValidators || proposer.length > 0 || signers.some((names) => names !== "");
+  if (!namesValidators) findings.notApplicable.push("participation");
+  if (!finality?.hasEvidence) findings.notApplicable.push("equivocation");
+  if (!settings.isLog)
+    findings.blindSpots.push(...blindSpotsOf(system, namesValidators, finality?.hasEvidence === true));
+  const pruning = (run.all.pruningMembers ?? []).map((ordinal) => podNameOf(run, ordinal));
+  if (pruning.length > 0)
+    findings.blindSpots.push(
+      `the loss of old blocks at ${formatNames(pruning)}, which may have been pruned: \`chain.archive\` is not set`,
+    );
+  const misread = whyTablesIncomplete(run.workers) ?? whyMisconfigured(run.all);
+  if (misread !== undefined) return { ...findings, titles, unknown: [misread], coverage: "", section: () => null };
+
+  const blocks = new FinalBlocks(run);
+  const members = measureMemberProgress(run);
+  const share = twins.length === 0 ? [] : [describeByzantineShare(spec.endpoints, settings.depth)];
+  judgeAgreement(run, blocks, share, findings);
+  const isForked = findings.violations.length > 0;
+  const coverage = judgeCoverage(run, blocks, members, findings);
+  const lostHeights = judgeRetention(run, blocks, members, isForked ? [] : share, findings);
+  if (twins.length > 0) judgeTwins(run, twins, blocks, share, findings);
+  findings.tables.push(membersTable(run, members, blocks));
+  const reorgs = measureReorgs(run, findings);
+
+  // While members are on different branches, there is no single chain against which to check catch-up or transactions.
+  // Log entries are still looked up, because a replaced entry usually means that acknowledged entries were lost.
+  const isSplit = blocks.heights.some((height) => blocks.differ(height, "last"));
+  const isReread = settings.isLog && run.all.unreadEntries === undefined && !run.all.isInterrupted;
+  const lookup = new TransactionLookup(run, blocks, lostHeights);
+  const reversals = isSplit ? [] : reportReversals(run, lookup, findings);
+  const limits = {
+    recoverMs: experiment.recover,
+    wasShortOfCpu: (fromMs: number, toMs: number) => wasShortOfCpu(analyzed, fromMs, toMs, haltingStolenShare),
+  };
+  const haltedUntilMs = isSplit ? undefined : judgeRecovery(run, lookup, limits, findings);
+  if (isSplit) skipAfterFork(["recovery", "catch-up"], experiment.waive, findings);
+  else judgeCatchUp(run, members, limits, findings);
+  if (hasTransactions && isSplit && !isReread) skipAfterFork(["inclusion", "uniqueness"], experiment.waive, findings);
+  else if (hasTransactions) judgeTransactions(run, lookup, Object.keys(system.times), findings);
+  const stall = measureBlockTimes(run, blocks, haltedUntilMs, findings);
+  const weights = system.validators?.weights ?? withoutGroupPods(spec.endpoints).map(() => 1);
+  const signedBlocks = signedBlocksOf(run, blocks);
+  const sets = setHistoryOf(run.all);
+  const expected = { weights, sets, exempt: exemptValidators(spec.endpoints, run.all.identities) };
+  const whyNoValidators = whyValidatorsAreUnjudged(run, isSplit, findings);
+  for (const property of ["participation", "equivocation"] as const) {
+    if (findings.notApplicable.includes(property)) continue;
+    if (run.all.validatorProblem !== undefined) {
+      const text = `the validators of a block could not be read, at ${run.all.validatorProblem}.`;
+      findings.unknown.push({ text, fix: fixes.section, property });
+    } else if (property === "equivocation") judgeEquivocation(run, signedBlocks, expected, findings);
+    else if (whyNoValidators !== undefined) findings.notChecked.participation = whyNoValidators;
+    else judgeParticipation(run, signedBlocks, expected, limits, findings);
+  }
+  const weightsAt = (atMs: number) => (sets === undefined ? weights : weightsDueAt(run, sets, atMs));
+  const quorumGapMs = longestQuorumGapMs(run, weightsAt, finality?.quorumRule);
+  if (quorumGapMs !== undefined) findings.metrics.quorum_gap = quorumGapMs;
+
+  const violations = findings.violations.map((one) =>
+    one.kind === "changed-final-block" ? { ...one, text: [one.text, ...reversals].join("; ") } : one,
+  );
+  const text = [coverage, ...(isForked ? [] : share), ...stall, ...reorgs, ...reversals].join("; ");
+  return {
+    ...findings,
+    violations,
+    titles,
+    text,
+    coverage: `${coverage}.`,
+    samples: lookup.samples,
+    explain: (metric) => {
+      if (/_(transactions|entries)$/.test(metric) && lookup.acknowledged === 0)
+        return `no ${run.terms.transaction} was acknowledged`;
+      return Number.isFinite(findings.metrics[metric]) ? undefined : whyNoValue(run, metric, isSplit, findings);
+    },
+    section: (summary) =>
+      chainSection(
+        run,
+        podsWithChain(spec.endpoints),
+        { violations, text, tables: findings.tables },
+        signedBlocks,
+        summary,
+      ),
+  };
+}
+
+function blindSpotsOf({ servesState }: MeasuredSystem, namesValidators: boolean, hasEvidence: boolean): string[] {
+  return [
+    ...(namesValidators ? [] : ["validator participation: `chain.block` has no `signers` or `proposer`"]),
+    ...(namesValidators && !hasEvidence ? ["double signing: `chain.block` has no `evidence`"] : []),
+    ...(servesState?.hasRequest || servesState?.ledgerOperations.length
+      ? []
+      : ["application state: only blocks are compared"]),
+  ];
+}
+
+/** Without one growing chain, a validator has no blocks to take part in. */
+function whyValidatorsAreUnjudged({ terms }: ChainRun, isSplit: boolean, findings: ChainFindings): string | undefined {
+  if (isSplit) return "the members ended on different branches";
+  const hasRecovered = findings.held.recovery !== undefined;
+  return hasRecovered ? undefined : `the ${terms.chain} was not shown to work at the end`;
+}
+
+function createChainRun(
+  { spec, faults, measureFromMs, objectives, observations, conductor }: JudgeInput,
+  settings: ChainRun["settings"],
+): ChainRun {
+  const workers = observations.filter((one) => one !== null);
+  const all = workers[0] as ChainObservations;
+  const endpoints = comparedPods(spec.endpoints);
+  const heights = workers.map(({ chain_heads }) => chain_heads);
+  const timelineOf = HeightTimeline.of(all.chain_heads);
+  // A chain can start at any height, so its first height is taken to be the lowest reported head or the lowest block
+  // that was read.
+  const lowestOf = (heights: Float64Array) =>
+    heights.reduce((least, one) => (one > 0 ? Math.min(least, one) : least), 2 ** 53);
+  const first = Math.min(lowestOf(all.chain_heads.data.head), lowestOf(all.chain_blocks.data.height));
+  return {
+    spec: { ...spec, endpoints },
+    faults,
+    measureFromMs,
+    objectives,
+    settings,
+    terms: termsOf(settings),
+    upgrades: conductor === undefined ? [] : executedUpgrades(spec, conductor),
+    workers,
+    all,
+    heads: new PeakHeight(heights, "head"),
+    finals: new PeakHeight(heights, "final"),
+    timelines: endpoints.map(({ ordinal }) => timelineOf(ordinal)),
+    startHeight: Math.max(all.startHeight ?? 0, first === 2 ** 53 ? 0 : first - 1),
+  };
+}
+
+/**
+ * Marks the properties that cannot be evaluated because of a fork. The fork fails the run unless the experiment waives
+ * agreement.
+ */
+function skipAfterFork(
+  properties: readonly ChainProperty[],
+  waive: readonly string[] | undefined,
+  findings: ChainFindings,
+): void {
+  const text = "the members ended on different branches";
+  for (const property of properties) {
+    if (waive?.includes("agreement")) findings.unknown.push({ text: `${text}.`, fix: fixes.logs, property });
+    else findings.notChecked[property] = text;
+  }
+}
+
+function whyNoValue({ terms }: ChainRun, metric: string, isSplit: boolean, { metrics }: ChainFindings): string {
+  const { subject, percentile } = splitMetric(metric);
+  if (subject === "block_time") return `the measure phase had fewer than two new ${terms.blocks}`;
+  if (subject === "quorum_gap") return "the faults left no quorum in the measure phase";
+  if (!(metric in metrics)) return isSplit ? `the ${terms.chain} ${terms.forked}` : "it could not be measured";
+  if (percentile !== undefined)
+    return `too many ${subject} failed or never became final for ${percentile} to have a value`;
+  return subject === "finality_gap" ? `the ${terms.chain} halted and never resumed` : "a member did not catch up";
+}
+
+/** Returns a table of all members, or of those with the largest lag if the network is large. */
+function membersTable({ terms }: ChainRun, members: readonly MemberProgress[], blocks: FinalBlocks): TextTable {
+  const rows = members.map((member, place) => ({ ...member, place }));
+  const isCut = rows.length > maxMemberRows;
+  if (isCut) rows.sort((one, other) => other.lag - one.lag);
+  return {
+    caption: isCut ? `The ${maxMemberRows} members with the largest lag` : `The ${terms.chain} at each member`,
+    heads: ["member", "head:", "final:", `${terms.height}s read:`, "largest lag:", "catch-up:"],
+    rows: rows
+      .slice(0, maxMemberRows)
+      .map(({ endpoint, timeline, lag, catchUpMs, place }) => [
+        endpoint.pod,
+        ...[timeline.at().head, timeline.at().final].map((height) => (height < 0 ? "–" : String(height))),
+        formatCount(blocks.heights.filter((height) => blocks.has(place, height)).length),
+        formatCount(lag),
+        Number.isFinite(catchUpMs) ? (catchUpMs === 0 ? formatMs(0) : formatTenths(catchUpMs)) : "never",
+      ]),
+  };
+}

@@ -1,0 +1,148 @@
+import { hash as digest } from "node:crypto";
+import { isDeepStrictEqual } from "node:util";
+import type { Endpoint } from "../../../schema/run/spec.ts";
+import { normalizeHex } from "../../../workloads/core/hex.ts";
+import type { Completed } from "../../../workloads/core/load.ts";
+import type { ChainLog } from "./observation-log.ts";
+
+const maxIdLength = 100;
+/** The number of recent blocks whose transaction lists are kept for comparison between members. */
+const maxCachedBodies = 64;
+const shutOutUs = 5_000_000;
+
+function transactionIdOf(transaction: string): string {
+  const id = normalizeHex(transaction);
+  if (id.length <= maxIdLength) return id;
+  // A slice would keep the entire transaction in memory, so the prefix is copied.
+  return `${Buffer.from(id.slice(0, 60))}…${digest("sha1", id, "base64url")}`;
+}
+
+const shortenTransaction = (transaction: string): string =>
+  transaction.length <= maxIdLength ? transaction : transactionIdOf(transaction);
+
+type Block = { readonly height: number; readonly hash: string };
+
+type Body = { readonly member: Endpoint; readonly transactions: readonly string[] };
+
+const digestOf = ({ transactions }: Body): string =>
+  digest("sha1", [...new Set(transactions.map(transactionIdOf))].sort().join("\n"), "base64url");
+
+/**
+ * Finds one worker's transactions in the blocks. A block can arrive before the response that contains the transaction's
+ * ID.
+ */
+export class TransactionWatch {
+  /** A sample transaction from a block. It shows the user the format that the `transaction` setting must produce. */
+  example: string | undefined;
+  differentBodies: string | undefined;
+  conflictingBodies: string | undefined;
+  readonly #bodies = new Map<string, Body>();
+  /** A digest of the first transaction list of every block, for comparing the blocks whose lists are no longer kept. */
+  readonly #digests = new Map<string, { readonly member: Endpoint; readonly digest: string }>();
+  readonly #log: ChainLog;
+  readonly #keepUs: number;
+  /** The blocks that contain each of the worker's transactions. */
+  readonly #blocksByTransaction = new Map<string, Block[]>();
+  readonly #pending = new Set<string>();
+  /** The transactions of recent blocks that no operation has been matched to yet, oldest first. */
+  readonly #unclaimed = new Map<string, { readonly atUs: number; readonly blocks: Block[] }>();
+
+  /** The time at which the last failed transaction was due, and at which a block last had one of the worker's. */
+  #lastFailedUs = 0;
+  #lastIncludedUs = Number.POSITIVE_INFINITY;
+  #lastBlockUs = 0;
+
+  /** @param keepUs The longest time between a block and the end of an operation whose transaction it contains. */
+  constructor(log: ChainLog, keepUs: number) {
+    this.#log = log;
+    this.#keepUs = keepUs;
+  }
+
+  completed({ operation, intendedUs, outcome }: Completed): void {
+    const { transaction, ok, endpoint, account = outcome.sender ?? null } = outcome;
+    const id = transaction === undefined ? null : transactionIdOf(transaction);
+    this.#log.chain_transactions.add({
+      id,
+      operation,
+      member: endpoint,
+      intended_us: intendedUs,
+      acknowledged: Number(ok),
+      account,
+    });
+    if (id === null) return;
+    if (!ok) this.#lastFailedUs = Math.max(this.#lastFailedUs, intendedUs);
+    if (ok) this.#pending.add(id);
+    if (!this.#blocksByTransaction.has(id)) this.#blocksByTransaction.set(id, []);
+    for (const block of this.#unclaimed.get(id)?.blocks ?? []) this.#include(id, block);
+    this.#unclaimed.delete(id);
+  }
+
+  /** Receives every block that was read. A transaction is in a block if any member lists it there. */
+  block(block: Block, { member, transactions }: Body, isNew: boolean, atUs: number): void {
+    const known = this.#bodies.get(block.hash);
+    if (!isNew && known === undefined) {
+      this.#compareOldBlock(block, { member, transactions });
+      return;
+    }
+    const body = { member, transactions: transactions.map(shortenTransaction) };
+    if (isNew) {
+      this.#bodies.set(block.hash, body);
+      if (transactions.length > 0) this.#digests.set(block.hash, { member, digest: digestOf(body) });
+      if (this.#bodies.size > maxCachedBodies) this.#bodies.delete(this.#bodies.keys().next().value ?? "");
+      this.#search(block, body.transactions, atUs);
+    } else if (known !== undefined && !isDeepStrictEqual(known.transactions, body.transactions)) {
+      const listed = new Set(known.transactions.map(transactionIdOf));
+      const ids = new Set(body.transactions.map(transactionIdOf));
+      if (isDeepStrictEqual(listed, ids)) return;
+      const text = `for block ${block.height}, ${known.member.pod} returned ${listed.size} transactions and ${member.pod} returned ${ids.size}${listed.size === ids.size ? " others" : ""}`;
+      this.differentBodies ??= text;
+      // A member may keep only headers, and the pods of a group may format transactions differently.
+      if (listed.size > 0 && ids.size > 0 && known.member.group === member.group) this.conflictingBodies ??= text;
+      const added = body.transactions.filter((one) => !listed.has(transactionIdOf(one)));
+      this.#bodies.set(block.hash, { ...known, transactions: [...known.transactions, ...added] });
+      this.#search(block, added, atUs);
+    }
+  }
+
+  /** An empty list is no conflict, because a member may keep only the headers of old blocks. */
+  #compareOldBlock({ hash, height }: Block, body: Body): void {
+    const { member, transactions } = body;
+    const first = this.#digests.get(hash);
+    if (first?.member.group !== member.group || transactions.length === 0 || first.digest === digestOf(body)) return;
+    this.conflictingBodies ??= `for block ${height}, ${member.pod} returned other transactions than ${first.member.pod} did when the block was new`;
+  }
+
+  #search(block: Block, transactions: readonly string[], atUs: number): void {
+    this.example = transactions[0] ?? this.example;
+    this.#lastBlockUs = atUs;
+    for (const [id, unclaimed] of this.#unclaimed) {
+      if (unclaimed.atUs > atUs - this.#keepUs) break;
+      this.#unclaimed.delete(id);
+    }
+    for (const id of transactions.map(transactionIdOf)) {
+      if (this.#blocksByTransaction.has(id)) this.#include(id, block);
+      else if (this.#unclaimed.has(id)) this.#unclaimed.get(id)?.blocks.push(block);
+      else this.#unclaimed.set(id, { atUs, blocks: [block] });
+    }
+  }
+
+  /** Returns true if every acknowledged transaction is in a final block. */
+  areAllFinal(isFinal: (block: Block) => boolean): boolean {
+    for (const id of this.#pending) {
+      if (!this.#blocksByTransaction.get(id)?.some(isFinal)) return false;
+      this.#pending.delete(id);
+    }
+    return true;
+  }
+
+  /** True if transactions have failed for a while without any reaching a block. They may be waiting in a mempool. */
+  get mayBeShutOut(): boolean {
+    return this.#lastFailedUs - this.#lastIncludedUs > shutOutUs;
+  }
+
+  #include(id: string, block: Block): void {
+    this.#lastIncludedUs = this.#lastBlockUs;
+    this.#blocksByTransaction.get(id)?.push(block);
+    this.#log.chain_inclusions.add({ id, ...block });
+  }
+}
