@@ -132,8 +132,15 @@ function experimentSchemaOf<D extends Definition>(definition: D, recorded = fals
       .optional()
       .meta({
         description:
-          "Time after the last fault within which the network must make progress again. It also extends the waits for operations (30s) and containers (60s) at the end of a run. Default: no deadline.",
+          "Time after the last fault within which the network must make progress again. It also extends the deadlines at the end of a run. Default: only those deadlines.",
         examples: ["15s"],
+      }),
+    usualGap: durationSchema({ min: "1ms", max: "1h" })
+      .optional()
+      .meta({
+        description:
+          "Longest time without a final block or a successful operation that is normal without a fault. Default: the maximum of an objective on finality_gap, gap or halt, and otherwise what the start of the run shows.",
+        examples: ["12s"],
       }),
     observe: observeSchema,
     ttl: durationSchema({ min: "10m", max: "8760h" })

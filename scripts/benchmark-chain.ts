@@ -26,12 +26,7 @@ async function watch(seconds: number): Promise<void> {
   const spec = { ...specOf(100, 0), endpoints };
   const { signal } = new AbortController();
   const reader = blocks({ ...stubSection, ports: {} }) as NonNullable<ReturnType<typeof blocks>>;
-  const status = async () => ({ faults: [] });
-  const recorder = record(
-    { spec, index: 0, clock: systemClock, stop: signal, over: signal, status },
-    spec.chain,
-    reader,
-  );
+  const recorder = record({ spec, index: 0, clock: systemClock, stop: signal, over: signal }, spec.chain, reader);
   await sleep(5_000);
   const before = cpuSeconds();
   await sleep(seconds * 1000);

@@ -27,7 +27,7 @@ export interface RecordedRun<Observations = unknown> {
   readonly faults: readonly FaultEvidence[];
   /** The observations of each worker. */
   readonly observations: readonly Observations[];
-  /** Returns the operations of all workers, including the warm-up, worker by worker. */
+  /** Returns the operations of all workers, including the warm-up and the recovery phase, worker by worker. */
   operations(): Iterable<RecordedOperation>;
 }
 

@@ -94,7 +94,7 @@ async function runChecker(checker: JudgingChecker, run: MeasuredRun): Promise<Bu
 }
 
 function* operationsOf({ workers }: MeasuredRun): Iterable<RecordedOperation> {
-  for (const { events } of workers) {
+  for (const events of workers.flatMap((worker) => [worker.events, worker.recoveryEvents ?? []].flat())) {
     for (let row = 0; row < events.rows; row += 1) yield new LoggedOperation(events, row);
   }
 }

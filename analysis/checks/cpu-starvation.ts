@@ -32,7 +32,9 @@ type CpuShortages = ReadonlyMap<number, string | null>;
  * network. Only shortages that coincide with the failed or slow operations count, not those before or after them.
  */
 export const cpuStarvationCheck: ValidityCheck<CompleteRun> = (run, found) => {
-  const shortages = run.workers.map((worker) => shortagesOf(worker, validityThresholds.maxNodeStolen));
+  const shortages = run.workers.map((worker) =>
+    shortagesOf(worker.result.health.supply ?? [], validityThresholds.maxNodeStolen),
+  );
   const seconds = shortages.flatMap((known) => [...known.values()]);
   if (seconds.length === 0) {
     return null;
@@ -44,10 +46,10 @@ export const cpuStarvationCheck: ValidityCheck<CompleteRun> = (run, found) => {
   return `The machine lacked CPU for ${formatRatio(short)} of the measure phase${missed.length === 0 ? ", and no objective was missed" : ""}.`;
 };
 
-function shortagesOf({ result }: WorkerData, maxStolen: number): CpuShortages {
+function shortagesOf(supply: readonly CpuSample[], maxStolen: number): CpuShortages {
   const signs = shortageIndicators(maxStolen);
   const known = new Map<number, string | null>();
-  for (const second of result.health.supply ?? []) {
+  for (const second of supply) {
     const [, , sign = null] = signs.find(([share, bound]) => (share(second) ?? 0) > bound) ?? [];
     for (let at = Math.round(second.fromMs / 1000); at < Math.round(second.toMs / 1000); at += 1) {
       known.set(at, sign);
@@ -72,7 +74,11 @@ export function wasShortOfCpu(
   maxStolen: number = validityThresholds.maxNodeStolen,
 ): boolean {
   const isInPeriod = (second: number) => second * 1000 >= fromMs - startAtMs - 1000 && second * 1000 < toMs - startAtMs;
-  const seconds = workers.flatMap((worker) => [...shortagesOf(worker, maxStolen)].filter(([at]) => isInPeriod(at)));
+  const seconds = workers
+    .flatMap(({ result: { health, recovery } }) => [
+      ...shortagesOf([health.supply ?? [], recovery?.supply ?? []].flat(), maxStolen),
+    ])
+    .filter(([at]) => isInPeriod(at));
   return seconds.length > 0 && 2 * seconds.filter(([, sign]) => sign !== null).length >= seconds.length;
 }
 

@@ -50,9 +50,9 @@ export function effectOf({ effects, effect }: AccessColumns, row: number): strin
  *
  * @throws Error describing the problem, which the caller reports as a reason why the run is invalid.
  */
-export async function readEvents(file: string, worker: number): Promise<EventTable> {
+export async function readEvents(file: string, worker: number, phases = ["warmup", "measure"]): Promise<EventTable> {
   const { rows, data, texts } = await readTable(file, eventColumns, worker, ["key", "value", "effect"]);
-  const unknownPhase = texts.phase.find((name) => name !== "warmup" && name !== "measure");
+  const unknownPhase = texts.phase.find((name) => !phases.includes(name));
   if (unknownPhase !== undefined) {
     throw new Error(`there is no phase "${unknownPhase}" for events`);
   }

@@ -13,6 +13,7 @@ import {
   type Environment,
   environmentSchema,
   type OperationResult,
+  recoveryEventsFile,
   type WorkerResult,
   workerResultSchema,
   workerResultVersion,
@@ -33,6 +34,8 @@ export interface WorkerData {
   readonly index: number;
   readonly result: WorkerResult;
   readonly events: EventTable;
+  /** The operations of the recovery phase. They are read only for custom checkers. */
+  readonly recoveryEvents?: EventTable;
   /** The observations of checkers, by checker name. */
   readonly observations: Readonly<Record<string, unknown>>;
 }
@@ -262,7 +265,9 @@ async function readWorker(
     if (spec !== null && checker.read !== undefined)
       observations[checker.name] = await checker.read({ spec, result, read });
   }
-  return { index, result, events, observations };
+  if (!result.recovery?.hasLoad || !spec?.checkers?.length) return { index, result, events, observations };
+  const recoveryEvents = await read(recoveryEventsFile, (path) => readEvents(path, index, ["recovery"]));
+  return { index, result, events, recoveryEvents, observations };
 }
 
 /**

@@ -62,7 +62,8 @@ export function nextTimingOf(scenario: Scenario, plan: ScenarioPlan, runs: reado
   const allowanceMs = restartAllowanceMs(erases !== undefined || startsLate ? runs : []);
   const invalid = runsOfScenario(scenario.name, runs).filter(({ verdict }) => verdict === "invalid");
   const attempts = 1 + invalid.filter((run) => !hasSlowRestart(run)).length;
-  return { scale, afterMs: Math.round(attempts * (allowanceMs + recoveredLoadMs * scale)) };
+  const usualGapMs = baseline && Math.max(1, Math.ceil(baseline.record.values[plan.blockGapMetric ?? "halt"] ?? 0));
+  return { scale, afterMs: Math.round(attempts * (allowanceMs + recoveredLoadMs * scale)), usualGapMs };
 }
 
 function restartAllowanceMs(runs: readonly StudyRun[]): number {

@@ -1,13 +1,11 @@
-import type { MeasuredSystem } from "../../schema/checkers/measured-system.ts";
 import { anyPercentile, splitMetric } from "../../schema/objectives/metric-names.ts";
 import type { BuiltInChecker } from "../checker.ts";
-import { defaultSettleMs } from "../shared/settle-limit.ts";
+import { limits } from "../shared/liveness/limits.ts";
 import { finishLimitMs } from "./poll-timing.ts";
 import type { ChainObservations } from "./read-observations.ts";
+import { chainSettingsOf, transactionOperationsOf } from "./settings.ts";
 import { chainTables } from "./tables.ts";
 import { chainTerms, propertyTitles } from "./terms.ts";
-
-const transactionOperationsOf = ({ judged, writes = [] }: MeasuredSystem) => judged?.lost_transactions ?? writes;
 
 const countMetric = (text: string) => ({ kind: "count", text, includesWarmup: true }) as const;
 
@@ -136,7 +134,7 @@ export const chain: BuiltInChecker<ChainObservations | null> = {
   },
   tables: chainTables,
   stall: {
-    waitMs: ({ network }, system) => system.finality?.(network).settle ?? defaultSettleMs,
+    waitMs: ({ network }, system) => system.finality?.(network).settle ?? limits.settleMs,
     metric: "finality_gap",
   },
   waivedInSearch: ({ validators }, faults) =>
@@ -166,17 +164,9 @@ export const chain: BuiltInChecker<ChainObservations | null> = {
         ? { path: `objectives[${index}]`, rule, fix: { [`objectives[${index}]`]: null } }
         : [];
     }),
-  plan: ({ network, waive = [] }, system) => {
-    const { depth = 0, settle: settleMs = defaultSettleMs, isArchive } = system.finality?.(network) ?? {};
-    const log = system.judged?.lost_entries && ({ isLog: true } as const);
-    const waived =
-      ["agreement", "retention"].some((name) => waive.includes(name)) && ({ allowsConflicts: true } as const);
-    const silence = waive.includes("participation") && ({ allowsSilence: true } as const);
-    const operations = [...transactionOperationsOf(system)];
-    const spec = {
-      chain: { depth, settleMs, operations, ...log, ...waived, ...silence, ...(isArchive && { isArchive }) },
-    };
-    return { spec, afterLoadMs: settleMs + finishLimitMs };
+  plan: (experiment, system) => {
+    const settings = chainSettingsOf(experiment, system);
+    return { spec: { chain: settings }, afterLoadMs: settings.settleMs + finishLimitMs };
   },
   record: async (worker) => {
     const { chain: settings, system, parameters } = worker.spec;

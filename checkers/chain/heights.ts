@@ -1,4 +1,3 @@
-import { rejoinGraceMs } from "./poll-timing.ts";
 import type { ChainTable } from "./read-observations.ts";
 
 /** The state and heights of one member, valid from `atMs` until the next sample. */
@@ -30,23 +29,15 @@ export interface HeightStep {
 
 /** The greatest height that any member has reported, as a function of time. */
 export class PeakHeight {
-  /**
-   * The increases of the height. `isLive` is false if the member had only just started responding, so the block may be
-   * much older.
-   */
-  readonly steps: (HeightStep & { readonly isLive: boolean })[] = [];
+  readonly steps: HeightStep[] = [];
 
   constructor(tables: readonly ChainTable<"chain_heads">[], column: "head" | "final") {
     const rises = tables.flatMap(({ rows, data }) => {
       const workerSteps: PeakHeight["steps"] = [];
-      const states: { readonly code: number | undefined; readonly sinceMs: number }[] = [];
       for (let row = 0; row < rows; row += 1) {
-        const member = data.member[row] ?? 0;
         const height = data[column][row] ?? -1;
         const atMs = (data.time_us[row] ?? 0) / 1000;
-        if (states[member]?.code !== data.state[row]) states[member] = { code: data.state[row], sinceMs: atMs };
-        const isLive = atMs >= (states[member]?.sinceMs ?? atMs) + rejoinGraceMs;
-        if (height > (workerSteps.at(-1)?.height ?? -1)) workerSteps.push({ atMs, height, isLive });
+        if (height > (workerSteps.at(-1)?.height ?? -1)) workerSteps.push({ atMs, height });
       }
       return workerSteps;
     });
@@ -115,12 +106,6 @@ export class HeightTimeline {
 
   at(atMs = Number.POSITIVE_INFINITY): HeightSample {
     return this.sampleAt(this.#indexAt(atMs));
-  }
-
-  /** Returns every head or final height that the member had in a period. */
-  heightsDuring(kind: "head" | "final", fromMs: number, toMs: number): number[] {
-    const first = this.#indexAt(fromMs);
-    return Array.from({ length: this.#indexAt(toMs) - first + 1 }, (_, offset) => this.sampleAt(first + offset)[kind]);
   }
 
   #indexAt(atMs: number): number {

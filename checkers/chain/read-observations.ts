@@ -23,7 +23,7 @@ const watchSummarySchema = z.strictObject({
   blockProblems: z.record(z.string(), z.string()),
   /** The number of rows of each table. Older recorders omit this and the following fields, and write no `chain_gaps`. */
   rows: z.record(z.string(), z.int()).optional(),
-  /** The scheduled time of the last operation of any kind, in Unix milliseconds. */
+  /** The scheduled time of the last operation of any kind. Only older recorders wrote it. */
   lastDueMs: z.number().optional(),
   /** The hashes of the blocks that members had above their final height at the end. */
   unfinalized: z.array(z.string()).optional(),
@@ -35,15 +35,16 @@ const watchSummarySchema = z.strictObject({
   hole: z.strictObject({ member: z.int(), from: z.int(), to: z.int() }).optional(),
   /** The height of a final block whose ancestors no member could return anymore. */
   unlinkedHeight: z.int().optional(),
-  /**
-   * By member ordinal: the end of the last window in which the member kept up with the chain, or 0; the height in
-   * which it was last behind; and how often it fell behind again without a fault, unless it has kept up since.
-   */
-  lags: z
-    .record(
-      z.string(),
-      z.strictObject({ keptUpAtMs: z.number(), behindIn: z.enum(["head", "final"]), relapses: z.int() }),
-    )
+  /** The conclusions of the recorders of one earlier version, which are no longer used. */
+  lags: z.unknown().optional(),
+  /** The last check of the recovery phase, and how much had been recorded by then. Older recorders omit it. */
+  lastCheck: z
+    .strictObject({
+      atMs: z.number(),
+      settledMs: z.number(),
+      rows: z.record(z.string(), z.int()),
+      setHeight: z.int().optional(),
+    })
     .optional(),
   /** The final blocks that a member no longer returned reliably after the load, and cannot have pruned. */
   vanished: z
@@ -62,6 +63,8 @@ const watchSummarySchema = z.strictObject({
   pruningMembers: z.array(z.int()).optional(),
   /** The validator that each member reported to be, by ordinal. Older recorders omit it, and write no `chain_validators`. */
   identities: z.record(z.string(), z.string()).optional(),
+  /** The last error of a member that never reported its validator. */
+  identityProblem: z.string().optional(),
   /** The first error from reading the validators of a block. */
   validatorProblem: z.string().optional(),
   /** If the preset reads the validator sets: the last height that was read, and the error for the next one. */

@@ -50,7 +50,7 @@ const memberTables = {
     ],
   },
   chain_transactions: {
-    description: "One row for each operation that submits a transaction.",
+    description: "One row for each operation that submits a transaction, including those of the recovery phase.",
     columns: [
       worker,
       id,

@@ -55,3 +55,5 @@ export const propertyTitles = (terms: ChainTerms, hasFaults = true) => ({
 });
 
 export type ChainProperty = keyof ReturnType<typeof propertyTitles>;
+
+export const shortHash = (hash: string): string => (hash.length > 14 ? `${hash.slice(0, 12)}…` : hash || "none");

@@ -37,7 +37,10 @@ const setFrom = (height: number, weights: string | undefined, unseated: string |
 });
 
 /** Returns the sets that the first worker has read, or undefined if the chain's sets are not known. */
-export function setHistoryOf({ validatorSets, chain_validator_sets }: ChainObservations): SetHistory | undefined {
+export function setHistoryOf({
+  validatorSets,
+  chain_validator_sets,
+}: Pick<ChainObservations, "validatorSets" | "chain_validator_sets">): SetHistory | undefined {
   const { rows, data, texts } = chain_validator_sets;
   const changes = Array.from({ length: rows }, (_, row) =>
     setFrom(data.height[row] ?? 0, texts.weights[data.weights[row] ?? -1], texts.unseated[data.unseated[row] ?? -1]),
@@ -46,8 +49,7 @@ export function setHistoryOf({ validatorSets, chain_validator_sets }: ChainObser
 }
 
 /** Reads the set of every height, each from any member that has that block. */
-export class ValidatorSetWatch implements SetHistory {
-  readonly changes: SetHistory["changes"][number][] = [];
+export class ValidatorSetWatch {
   /** The last height whose set was read, or -1. */
   height = -1;
   /** The reason why the next set could not be read. */
@@ -89,7 +91,6 @@ export class ValidatorSetWatch implements SetHistory {
     this.problem = undefined;
     if (`${weights} ${unseated}` === this.#lastText) return;
     this.#lastText = `${weights} ${unseated}`;
-    this.changes.push(setFrom(height, weights, unseated));
     this.#log.chain_validator_sets.add({ height, weights, unseated });
   }
 }

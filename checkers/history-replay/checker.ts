@@ -1,6 +1,6 @@
 import { versionChangeLimitMs } from "../../schema/run/time-limits.ts";
 import type { BuiltInChecker } from "../checker.ts";
-import { defaultSettleMs } from "../shared/settle-limit.ts";
+import { limits } from "../shared/liveness/limits.ts";
 
 const defaultLimitMs = 600_000;
 /** A node needs time to find its peers before it makes any progress. */
@@ -29,7 +29,7 @@ export const historyReplay: BuiltInChecker = {
   },
   plan: ({ network, waive }, system) => {
     if (waive?.includes("replay")) return undefined;
-    const { depth = 0, settle = defaultSettleMs, replay: written = {} } = system.finality?.(network) ?? {};
+    const { depth = 0, settle = limits.settleMs, replay: written = {} } = system.finality?.(network) ?? {};
     const { within: limitMs = defaultLimitMs, versions } = written;
     const replay = { limitMs, stallMs: Math.max(minStallMs, settle), depth, skipsOldVersions: versions === "latest" };
     return { spec: { replay }, afterLoadMs: limitMs + versionChangeLimitMs };

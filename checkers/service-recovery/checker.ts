@@ -1,5 +1,6 @@
+import { versionChangeLimitMs } from "../../schema/run/time-limits.ts";
 import type { BuiltInChecker } from "../checker.ts";
-import { planRecovery } from "./limits.ts";
+import { recoverySettingsOf } from "../shared/liveness/settings.ts";
 
 /** Checks that whatever worked at the start of a run works again at its end. */
 export const serviceRecovery: BuiltInChecker = {
@@ -46,7 +47,12 @@ export const serviceRecovery: BuiltInChecker = {
     },
   },
   isRequiredBySearch: true,
-  plan: planRecovery,
+  plan: (experiment, system) => {
+    const recovery = recoverySettingsOf(experiment, system);
+    const trialStartMs = experiment.actions.some(({ upgrade }) => upgrade !== undefined) ? versionChangeLimitMs : 0;
+    // The last operation of the recovery phase and its follow-up operations may both time out.
+    return { spec: { recovery }, afterLoadMs: recovery.limitMs + 2 * experiment.workload.timeout + trialStartMs };
+  },
   record: async (worker) => {
     const { recovery, endpoints, parameters } = worker.spec;
     if (recovery === undefined) return undefined;

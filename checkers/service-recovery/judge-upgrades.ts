@@ -2,13 +2,18 @@ import type { MeasuredRun } from "../../analysis/measured-run.ts";
 import { formatNames, plural } from "../../analysis/report/format.ts";
 import { type ExecutedUpgrade, startFailuresOf, upgradeHeightOf } from "../../schema/results/upgrades.ts";
 import { exemptPods, versionName } from "../../schema/run/spec.ts";
-import { type Finding, fixes } from "./damage.ts";
+import type { PropertyFinding } from "../shared/liveness/findings.ts";
+
+const fixes = {
+  upgrade: "Let the load continue well beyond the upgrade and its height. If a member did not follow, read its log.",
+  secondStart: "Add a `kill` fault on that pod after the upgrade, and read its log.",
+};
 
 /** The load must exercise the rules of a new version for at least this long. */
 const minLoadAfterMs = 5_000;
 
 /** Checks that every upgraded pod started and followed the chain beyond the upgrade's height, and that one started again. */
-export function judgeUpgrades(run: MeasuredRun, upgrades: readonly ExecutedUpgrade[]): Finding {
+export function judgeUpgrades(run: MeasuredRun, upgrades: readonly ExecutedUpgrade[]): PropertyFinding {
   const failures = startFailuresOf(upgrades).filter(({ startsElsewhere }) => startsElsewhere !== undefined);
   const [first] = failures;
   if (first !== undefined) {

@@ -3,11 +3,10 @@ import type { Endpoint } from "../../schema/run/spec.ts";
 import { sleepUntil } from "../../workloads/core/clock.ts";
 import type { Member } from "../../workloads/core/connector.ts";
 import type { DriverWorker } from "../../workloads/core/recorder.ts";
-import type { LeaderReport } from "./observations.ts";
+import { limits } from "../shared/liveness/limits.ts";
+import type { LeaderPoll } from "./observations.ts";
 
 const pollEveryUs = 1_000_000;
-/** The number of polls at the start of the load in which the members may come to agree. */
-const startPolls = 4;
 const maxConcurrentQueries = 32;
 
 type Worker = Pick<DriverWorker, "spec" | "clock" | "startUs" | "stop">;
@@ -20,6 +19,7 @@ export class LeaderWatch {
   readonly #members: readonly Endpoint[];
   /** The members that must name the leader at the end. Undefined if the members did not agree at the start. */
   readonly #expected: Promise<readonly Endpoint[] | undefined>;
+  readonly #polls: LeaderPoll[] = [];
 
   constructor(worker: Worker, role: RoleQuery) {
     const { endpoints, members = Number.POSITIVE_INFINITY } = worker.spec;
@@ -29,24 +29,17 @@ export class LeaderWatch {
     this.#expected = this.#pollAtStart();
   }
 
-  /** Polls until the members agree on a leader again, or `limitMs` has passed since `sinceMs`. */
-  async awaitAgreement(sinceMs: number, limitMs: number): Promise<LeaderReport | undefined> {
-    const { clock, stop } = this.#worker;
+  /** Asks the members again, and returns all answers since the load. Returns undefined if they did not agree at the start. */
+  async poll(atMs: number): Promise<LeaderPoll[] | undefined> {
     const expected = await this.#expected;
     if (expected === undefined) return undefined;
-    const leaders = new Map<Endpoint, string | null>();
-    for (let polls = 1; ; polls += 1) {
-      await this.#poll(leaders);
-      const leader = mostNamed(leaders);
-      const dissenters = expected
-        .filter((member) => leader === null || leaders.get(member) !== leader)
-        .map((member) => ({ pod: member.pod, leader: leaders.get(member) }));
-      const untilMs = clock.nowUs() / 1000;
-      // A member's answer may depend on those of the others, so the first poll proves no disagreement.
-      if (dissenters.length === 0 || stop.aborted || (polls > 2 && untilMs - sinceMs >= limitMs))
-        return { members: expected.length, leader, dissenters, sinceMs, untilMs };
-      if (polls > 1) await sleepUntil(clock, clock.nowUs() + pollEveryUs, stop);
-    }
+    const named = new Map<Endpoint, string | null>();
+    await this.#poll(named);
+    // A member's answer may depend on those of the others, so the first round proves no disagreement.
+    if (this.#polls.length === 0 && new Set(named.values()).size > 1) await this.#poll(named);
+    const leaders = Object.fromEntries(expected.map((member) => [member.pod, named.get(member) ?? null]));
+    this.#polls.push({ atMs, leaders });
+    return this.#polls;
   }
 
   /** A member that knows no leader while the others agree, such as a witness, need not know one at the end. */
@@ -54,7 +47,11 @@ export class LeaderWatch {
     const { clock, stop, startUs = 0 } = this.#worker;
     const leaders = new Map<Endpoint, string | null>();
     let expected: readonly Endpoint[] | undefined;
-    for (let poll = 0; poll < startPolls && !stop.aborted && expected?.length !== this.#members.length; poll += 1) {
+    for (
+      let poll = 0;
+      poll <= limits.repeats && !stop.aborted && expected?.length !== this.#members.length;
+      poll += 1
+    ) {
       await sleepUntil(clock, startUs + poll * pollEveryUs, stop);
       await this.#poll(leaders);
       const named = new Set([...leaders.values()].filter((leader) => leader !== null));
@@ -75,12 +72,4 @@ export class LeaderWatch {
     };
     await Promise.all(Array.from({ length: maxConcurrentQueries }, work));
   }
-}
-
-function mostNamed(leaders: ReadonlyMap<Endpoint, string | null>): string | null {
-  const votes = Map.groupBy(
-    [...leaders.values()].filter((leader) => leader !== null),
-    (leader) => leader,
-  );
-  return [...votes].sort(([, one], [, other]) => other.length - one.length)[0]?.[0] ?? null;
 }

@@ -1,69 +1,74 @@
 import { z } from "zod";
 
-const sampleSchema = z.strictObject({ sent: z.int().min(0), failed: z.int().min(0) });
+const count = z.int().min(0);
 
-/** Something that did not work when the run ended: the operation as a whole, or at one pod, or for one account. */
-const problemSchema = sampleSchema.extend({
-  /** The ordinal of the pod. */
+/** The operations that were due in one second. Times are Unix milliseconds. */
+const secondSchema = z.strictObject({
+  good: count,
+  bad: count,
+  /** The time at which the first of them was due, and that of the first success. */
+  dueMs: z.number(),
+  doneMs: z.number().optional(),
+  /** The time at which the last of them was due, and at which that one succeeded. */
+  lastDueMs: z.number(),
+  lastDoneMs: z.number().optional(),
+});
+export type Second = z.output<typeof secondSchema>;
+
+/** The results of an operation as a whole, at the pod with an ordinal, or from an account. */
+const seriesSchema = z.strictObject({
+  operation: z.string(),
   pod: z.int().optional(),
   account: z.string().optional(),
-  /** The number of standstills, if the operation works between them. */
-  relapses: z.int().optional(),
-  codes: z.array(z.string()).readonly(),
-  /** The start of the problem and its last failure, in Unix milliseconds. */
-  sinceMs: z.number(),
-  untilMs: z.number(),
-  /** The time that the problem must last to count as permanent. */
-  requiredMs: z.number(),
+  seconds: z.array(secondSchema),
+  /** The last time at which each error occurred. */
+  errors: z.record(z.string(), z.number()),
 });
-export type Problem = z.output<typeof problemSchema>;
+export type OperationSeries = z.output<typeof seriesSchema>;
 
-/** The results of one operation of one worker at the start and at the end of the run. */
-const operationReportSchema = z.strictObject({
-  operation: z.string(),
-  /** Null if the operation did not succeed before the end of the load. */
-  start: sampleSchema.nullable(),
-  /** The last seconds of the load, or the last round of probes. */
-  end: sampleSchema,
-  /** The ordinals of the pods that served the operation at the end. */
-  pods: z.array(z.int()),
-  /** The number of probes that were sent after the load. */
-  probes: z.int().min(0),
-  problems: z.array(problemSchema),
-});
-export type OperationReport = z.output<typeof operationReportSchema>;
-
-/** The leaders that the members named at the end of the run. */
-const leaderReportSchema = z.strictObject({
-  /** The number of members that are expected to name the leader. */
-  members: z.int(),
-  /** The pod that most members named. */
-  leader: z.string().nullable(),
-  /** The other members. `leader` is null if a member knew none, and absent if it never answered. */
-  dissenters: z.array(z.strictObject({ pod: z.string(), leader: z.string().nullish() })),
-  sinceMs: z.number(),
-  untilMs: z.number(),
-});
-export type LeaderReport = z.output<typeof leaderReportSchema>;
-
-/** The staleness of one worker's reads at one pod. */
-const stalenessReportSchema = z.strictObject({
+/** The reads at one pod in one second: the greatest staleness, and the age of the newest value that was returned. */
+const readsSchema = z.strictObject({
   pod: z.int(),
-  /** The greatest staleness at the start of the load. */
-  usualMs: z.number(),
-  /** The first and the stalest read of the latest period of unusually stale reads, and the times of the last such reads. */
-  sinceMs: z.number(),
-  worst: z.strictObject({ atMs: z.number(), staleMs: z.number() }),
-  latestMs: z.array(z.number()),
+  atMs: z.number(),
+  staleMs: z.number(),
+  ageMs: z.number().optional(),
 });
-export type StalenessReport = z.output<typeof stalenessReportSchema>;
+export type Reads = z.output<typeof readsSchema>;
 
-/** The observations of one worker. Only the first has `leaders`, and only if the members agreed at the start. */
+/** The leader that each member named in one round of queries, by pod. It is null if the member knew none or was silent. */
+const leaderPollSchema = z.strictObject({ atMs: z.number(), leaders: z.record(z.string(), z.string().nullable()) });
+export type LeaderPoll = z.output<typeof leaderPollSchema>;
+
+const periodSchema = z.object({ sinceMs: z.number(), untilMs: z.number() });
+const sampleSchema = z.object({ sent: count, failed: count });
+
+/** Versions without a recovery phase stored the results of their probes instead of a series. */
+const probeResultFields = {
+  operations: z
+    .array(
+      z.object({
+        operation: z.string(),
+        end: sampleSchema,
+        pods: z.array(z.int()),
+        problems: z.array(
+          periodSchema.extend({ ...sampleSchema.shape, pod: z.int().optional(), requiredMs: z.number() }),
+        ),
+      }),
+    )
+    .optional(),
+  leaders: periodSchema.extend({ dissenters: z.array(z.object({ pod: z.string() })) }).optional(),
+  staleness: z.array(z.object({ sinceMs: z.number(), latestMs: z.array(z.number()) })).optional(),
+};
+
+/** The observations of one worker. Only the first has `leaderPolls`, and only if the members agreed at the start. */
 export const observationsSchema = z
   .strictObject({
-    operations: z.array(operationReportSchema).optional(),
-    leaders: leaderReportSchema.optional(),
-    staleness: z.array(stalenessReportSchema).optional(),
+    series: z.array(seriesSchema).optional(),
+    /** True if the connector can send an operation to a given pod. */
+    targetsEndpoints: z.boolean().optional(),
+    reads: z.array(readsSchema).optional(),
+    leaderPolls: z.array(leaderPollSchema).optional(),
+    ...probeResultFields,
   })
   .default({});
 export type RecoveryObservations = z.output<typeof observationsSchema>;

@@ -1,16 +1,12 @@
+import type { ReadEffect } from "../../workloads/core/connector.ts";
 import type { Completed } from "../../workloads/core/load.ts";
 import { writeIdOf } from "../../workloads/core/values.ts";
+import { isFollowedInDetail, type LoadTimes } from "../shared/liveness/timeline.ts";
 import { RecentEntries } from "../shared/recent-entries.ts";
-import type { StalenessReport } from "./observations.ts";
+import type { Reads } from "./observations.ts";
 
 /** The number of keys, and of overwritten values, that are remembered. */
 const maxEntries = 50_000;
-/** A read may be this stale, or twice as stale as at the start plus the slack. */
-const tolerated = { minMs: 5_000, factor: 2, slackMs: 2_000 };
-/** After this time without an unusually stale read, a pod counts as fresh again. */
-export const freshAfterMs = 10_000;
-/** The number of unusually stale reads that are needed for a finding. */
-export const minStaleReads = 3;
 
 interface KeyState {
   /** The time at which the key's first write was acknowledged. */
@@ -25,21 +21,21 @@ interface KeyState {
  * keys, so it knows all their writes. The result is a lower bound, because unknown values count as fresh.
  */
 export class StaleReads {
-  readonly #baselineEndMs: number;
+  readonly #load: LoadTimes;
   readonly #keys = new Map<string, KeyState>();
   /** The time at which each value was overwritten. */
   readonly #overwritten = new RecentEntries<string, number>(maxEntries);
-  readonly #pods = new Map<number, StalenessReport>();
+  readonly #seconds = new Map<string, Reads>();
   #hasDeletes = false;
   #hasStaleReads = false;
 
-  constructor(baselineEndMs: number) {
-    this.#baselineEndMs = baselineEndMs;
+  constructor(load: LoadTimes) {
+    this.#load = load;
   }
 
-  /** Returns one report for each pod that served a key that had been written. Other reads show nothing. */
-  get reports(): StalenessReport[] {
-    return [...this.#pods.values()];
+  /** The reads of the keys that had been written, by pod and second. Other reads show nothing. */
+  get seconds(): Reads[] {
+    return [...this.#seconds.values()].sort((one, other) => one.atMs - other.atMs);
   }
 
   completed({ outcome: { ok, write, staleRead, endpoint }, sentUs, completedUs }: Completed): void {
@@ -50,10 +46,7 @@ export class StaleReads {
       const id = write.value === null || write.lingering ? undefined : writeIdOf(write.value);
       this.#addWrite(write.key, id, sentUs / 1000, completedUs / 1000);
     }
-    if (staleRead !== undefined && this.#keys.has(staleRead.key)) {
-      const atMs = sentUs / 1000;
-      this.#addRead(endpoint, atMs, atMs - (this.#overwrittenAtMs(staleRead.key, staleRead.value) ?? atMs));
-    }
+    if (staleRead !== undefined) this.#addRead(endpoint, Math.floor(sentUs / 1000), staleRead);
   }
 
   #addWrite(key: string, id: string | undefined, sentMs: number, acknowledgedMs: number): void {
@@ -73,14 +66,14 @@ export class StaleReads {
     return this.#overwritten.get(writeIdOf(value) ?? "");
   }
 
-  #addRead(pod: number, atMs: number, staleMs: number): void {
-    const report = this.#pods.get(pod) ?? { pod, usualMs: 0, sinceMs: 0, worst: { atMs, staleMs: 0 }, latestMs: [] };
-    this.#pods.set(pod, report);
-    if (atMs < this.#baselineEndMs) report.usualMs = Math.max(report.usualMs, staleMs);
-    if (staleMs <= Math.max(tolerated.minMs, tolerated.factor * report.usualMs + tolerated.slackMs)) return;
-    const isNewEpisode = atMs - (report.latestMs.at(-1) ?? Number.NEGATIVE_INFINITY) > freshAfterMs;
-    if (isNewEpisode) report.sinceMs = atMs;
-    if (isNewEpisode || staleMs >= report.worst.staleMs) report.worst = { atMs, staleMs };
-    report.latestMs = [...report.latestMs, atMs].slice(-minStaleReads);
+  #addRead(pod: number, atMs: number, { key, value }: ReadEffect): void {
+    const latest = this.#keys.get(key);
+    if (latest === undefined || !isFollowedInDetail(this.#load, atMs)) return;
+    const index = `${pod} ${Math.floor(atMs / 1000)}`;
+    const second = { pod, atMs, staleMs: 0, ...this.#seconds.get(index) };
+    second.staleMs = Math.max(second.staleMs, Math.round(atMs - (this.#overwrittenAtMs(key, value) ?? atMs)));
+    if (value !== null && latest.id !== undefined && writeIdOf(value) === latest.id)
+      second.ageMs = Math.min(second.ageMs ?? Number.POSITIVE_INFINITY, Math.round(atMs - latest.acknowledgedMs));
+    this.#seconds.set(index, second);
   }
 }

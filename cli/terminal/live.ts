@@ -23,10 +23,14 @@ export function liveView(status: RunStatus, spec: RunSpec) {
   const sum = (pick: (one: (typeof progress)[number]) => number): number =>
     progress.reduce((all, one) => all + pick(one), 0);
   const p99s = progress.flatMap((one) => one.p99Ms ?? []);
+  const [pending] = status.state === "complete" ? [] : progress.flatMap((one) => one.recovery?.waitsFor ?? []);
   return {
     run: status.run,
     experiment: spec.experiment,
     phase: phaseOf(status, sinceMs, spec),
+    ...(pending && {
+      waitsFor: { name: pending.name, others: pending.others, leftMs: pending.untilMs - status.nowMs },
+    }),
     elapsedMs: Math.min(Math.max(sinceMs, 0), totalMs),
     totalMs, // The combined length of the warm-up and measure phases.
     // Totals over all workers since the load started.
@@ -133,8 +137,15 @@ function memberStatesOf(status: RunStatus, spec: RunSpec) {
   });
 }
 
+/** Names what the recovery phase waits for. After its deadline, a subject stays pending until chance is ruled out. */
+function describeWait({ name, others, leftMs }: NonNullable<LiveView["waitsFor"]>): string {
+  const time = leftMs > 0 ? `${Math.ceil(leftMs / 1000)} s left` : "collecting more evidence";
+  return `recovery phase · waiting for ${name}${others > 0 ? ` and ${others} more` : ""} · ${time}`;
+}
+
 /** Formats the view as one line, for logs and for the status line of `orrery run`. */
 export function describeLive(view: LiveView): string {
+  if (view.waitsFor !== undefined) return describeWait(view.waitsFor);
   const applied = view.faults.filter(({ state }) => state === "proved").length;
   return [
     `${view.phase} ${Math.floor(view.elapsedMs / 1000)} of ${view.totalMs / 1000} s`,
@@ -164,7 +175,9 @@ export function renderLive(view: LiveView, { width, height, color, rates }: Live
   const head = [
     `${paint("bold", view.experiment)}  ${paint("dim", `run ${view.run}`)}`,
     "",
-    `${view.phase.padEnd(14)} ${paint("cyan", bar)} ${Math.floor(view.elapsedMs / 1000)} of ${view.totalMs / 1000} s, ${Math.ceil(left)} s left`,
+    view.waitsFor
+      ? describeWait(view.waitsFor).slice(0, width)
+      : `${view.phase.padEnd(14)} ${paint("cyan", bar)} ${Math.floor(view.elapsedMs / 1000)} of ${view.totalMs / 1000} s, ${Math.ceil(left)} s left`,
     "",
     `rate      ${formatRate(view.ratePerSecond).padEnd(12)} ${paint("cyan", sparkline(rates.slice(-Math.max(10, width - 26))))}`,
     `p99       ${view.p99Ms === null ? "none" : `${formatMs(view.p99Ms)}, slowest worker, last second`}`,

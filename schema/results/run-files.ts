@@ -184,6 +184,29 @@ export const earlierWritesSchema = z.strictObject({
   missing: z.int().min(0),
 });
 
+const cpuSupplySchema = z.array(
+  z.strictObject({
+    /** The offset from the shared start time. */
+    fromMs: z.number(),
+    toMs: z.number(),
+    /** The fraction of time in which the driver's event loop was busy. */
+    loopBusy: z.number(),
+    /** The fraction of time in which the driver was runnable but got no CPU, because of contention or a limit. */
+    waited: z.number().nullable(),
+    /** The fraction of time in which the driver was throttled by its CPU limit. */
+    throttled: z.number().nullable(),
+    /**
+     * The fraction of the node's CPU time that was in use or stolen by the hypervisor, and the stolen fraction of
+     * that time.
+     */
+    nodeBusy: z.number().nullable(),
+    nodeStolen: z.number().nullable(),
+  }),
+);
+
+/** The operations of a worker's recovery phase, with the columns of events.parquet. */
+export const recoveryEventsFile = "recovery_events.parquet";
+
 export const workerResultSchema = z.strictObject({
   schema: z.literal(workerResultVersion),
   run: z.string(),
@@ -225,27 +248,7 @@ export const workerResultSchema = z.strictObject({
      * The CPU demand and availability of the driver and its node, per second. Values are fractions from 0 to 1, or null
      * if the kernel does not report them. Absent in older results.
      */
-    supply: z
-      .array(
-        z.strictObject({
-          /** The offset from the shared start time. */
-          fromMs: z.number(),
-          toMs: z.number(),
-          /** The fraction of time in which the driver's event loop was busy. */
-          loopBusy: z.number(),
-          /** The fraction of time in which the driver was runnable but got no CPU, because of contention or a limit. */
-          waited: z.number().nullable(),
-          /** The fraction of time in which the driver was throttled by its CPU limit. */
-          throttled: z.number().nullable(),
-          /**
-           * The fraction of the node's CPU time that was in use or stolen by the hypervisor, and the stolen fraction of
-           * that time.
-           */
-          nodeBusy: z.number().nullable(),
-          nodeStolen: z.number().nullable(),
-        }),
-      )
-      .optional(),
+    supply: cpuSupplySchema.optional(),
     /**
      * Baseline measurements of the idle machine before the load. Absent in older results, and if there was no time for
      * them.
@@ -259,6 +262,18 @@ export const workerResultSchema = z.strictObject({
       })
       .optional(),
   }),
+  /** The recovery phase, in Unix milliseconds. Absent in older results. */
+  recovery: z
+    .strictObject({
+      fromMs: z.number(),
+      /** The time of the last check, and the time before which all operations that were due had ended by then. */
+      checkedAtMs: z.number(),
+      settledMs: z.number(),
+      /** False if nothing was pending. The worker then has no file with the operations of the phase. */
+      hasLoad: z.boolean(),
+      supply: cpuSupplySchema,
+    })
+    .optional(),
   /** The connector can read writes back, so a `durability` of null means that the read-back failed. Absent in older results. */
   readsBack: z.literal(true).optional(),
   /** Acknowledged writes read back after the load stopped. */

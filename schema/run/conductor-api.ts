@@ -59,6 +59,12 @@ export const progressSchema = z.strictObject({
    * has blocks.
    */
   heights: z.array(z.number().nullable()).optional(),
+  /** Present once the worker's measured load has ended. `waitsFor` is the first subject that has not recovered yet. */
+  recovery: z
+    .strictObject({
+      waitsFor: z.strictObject({ name: z.string(), untilMs: z.number(), others: z.int().min(0) }).optional(),
+    })
+    .optional(),
   /** A checker has seen a violation that no objective can allow. */
   violation: z.literal(true).optional(),
 });

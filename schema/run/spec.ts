@@ -273,7 +273,12 @@ export const runSpecSchema = z.strictObject({
       operations: z.array(z.string()),
       /** The experiment waives a property that conflicting final blocks violate, so they do not stop the run. */
       allowsConflicts: z.literal(true).optional(),
-      /** The experiment waives the participation of validators, so the run does not wait for them. */
+      /** The voting weight of each member, and whether the experiment states them. Absent in older specs. */
+      weights: z.array(z.number()).optional(),
+      statesWeights: z.literal(true).optional(),
+      /** An objective needs to know what became of every transaction. */
+      needsAllTransactions: z.literal(true).optional(),
+      /** Only older specs have this. `recovery.waived` replaces it. */
       allowsSilence: z.literal(true).optional(),
       /** The blocks are the entries of a replicated log, so a hash does not cover earlier blocks. */
       isLog: z.literal(true).optional(),
@@ -291,6 +296,20 @@ export const runSpecSchema = z.strictObject({
     .strictObject({
       outageMs: z.number().positive(),
       unreadyMs: z.number().positive(),
+      /** The longest recovery phase. Absent in older specs, as are the next two fields. */
+      limitMs: z.number().min(0).optional(),
+      recoverMs: z.number().positive().optional(),
+      /** What the objectives and `usualGap` declare to be normal, or 0. */
+      normal: z
+        .strictObject({
+          blockGapMs: z.number(),
+          operationGapMs: z.number(),
+          catchUpMs: z.number(),
+          lostTransactions: z.number(),
+          stuckMembers: z.number(),
+          restarts: z.number(),
+        })
+        .optional(),
       waived: z.array(z.string()),
       hasLeader: z.literal(true).optional(),
     })

@@ -21,6 +21,8 @@ export interface ScenarioTiming {
   readonly scale: number;
   /** The duration of the load after the fault. */
   readonly afterMs: number;
+  /** The longest time without progress in the run without a fault. */
+  readonly usualGapMs?: number | undefined;
 }
 
 /** The load before the fault at scale 1. The end of the run is compared with it. */
@@ -72,6 +74,8 @@ export function standardSettings(scenario: StandardScenario, experiment: Experim
       "workload.phases.measure": seconds(measureMs),
       faults: yamlList(fault ? [{ ...times, ...fault }] : []),
       ...(actions.length > 0 && { actions: "[]" }),
+      // Otherwise, the scenario's bound on a halt during its fault would declare such halts to be normal after it.
+      ...(fault && timing.usualGapMs && experiment.usualGap === undefined && { usualGap: `${timing.usualGapMs}ms` }),
       objectives: yamlList(objectives),
       observe: yamlText(minimalObserve(experiment)),
     },

@@ -137,15 +137,20 @@ export const faultKindsIn = (scenarios: readonly Scenario[]): WrittenFaultKind[]
 ];
 
 /** Returns the settings that identify a run of a scenario in the record of its study. */
-export const scenarioRunSettings = ({ name, standard }: Scenario, { scale, afterMs }: ScenarioTiming): Settings => ({
+export const scenarioRunSettings = (
+  { name, standard }: Scenario,
+  { scale, afterMs, usualGapMs }: ScenarioTiming,
+): Settings => ({
   scenario: name,
   ...(standard && { scale: String(scale), after: `${afterMs}ms` }),
+  ...(standard && usualGapMs && { gap: `${usualGapMs}ms` }),
 });
 
 /** Reverses {@link scenarioRunSettings}. */
-export const timingIn = ({ scale, after }: Settings): ScenarioTiming => ({
+export const timingIn = ({ scale, after, gap }: Settings): ScenarioTiming => ({
   scale: Number(scale ?? defaultTiming.scale),
   afterMs: parseDuration(after ?? "") ?? defaultTiming.afterMs,
+  usualGapMs: parseDuration(gap ?? ""),
 });
 
 /** Loads the experiment of a run from its settings. */

@@ -4,8 +4,8 @@ import { formatCount } from "../../analysis/report/format.ts";
 import { markdownTable } from "../../analysis/report/markdown.ts";
 import type { Verdict } from "../../schema/results/summary.ts";
 import type { JudgedCase } from "../../test/support/verdicts/cases.ts";
+import { isWrong } from "../../test/support/verdicts/cases.ts";
 import { traitsOf } from "../../test/support/verdicts/describe.ts";
-import { isNewError, knownErrorOf, knownErrors } from "../../test/support/verdicts/known-errors.ts";
 import { timelineOf } from "../../test/support/verdicts/timeline.ts";
 import { opinions, type Truth } from "../../test/support/verdicts/truth.ts";
 
@@ -54,15 +54,12 @@ function verdictTable(title: string, cases: Cases, groupsOf: (judged: JudgedCase
 }
 
 function errorTable(cases: Cases): string {
-  const byKind = Map.groupBy(cases, knownErrorOf);
-  const countAndFirst = (some: Cases = []) => [formatCount(some.length), some[0]?.id ?? "–"];
-  return markdownTable(
-    ["kind of error", "verdict", "runs:", "first case", "description"],
-    [
-      ...knownErrors.map((kind) => [kind.name, kind.verdict, ...countAndFirst(byKind.get(kind)), kind.description]),
-      ["not listed", "pass or fail", ...countAndFirst(cases.filter(isNewError)), ""],
-    ],
-  );
+  const rows = cases
+    .filter(isWrong)
+    .map(({ id, truth, verdict, reasons: [reason = "–"] }) => [id, truth, verdict, reason]);
+  return rows.length === 0
+    ? "No verdict was wrong."
+    : markdownTable(["wrong verdict", "network", "verdict", "reason"], rows);
 }
 
 /** @param drawn The truth of every scenario that was drawn, or the reason why it has none */

@@ -18,9 +18,9 @@ export interface OperationContext {
   readonly headers: Readonly<Record<string, string>>;
   /** For a follow-up operation, the subject from {@link Outcome.next}. Undefined for all other operations. */
   readonly subject?: unknown;
-  /** For a probe after the load: the ordinal of the only pod to use. See {@link Connector.targetsEndpoints}. */
+  /** In the recovery phase: the ordinal of the only pod to use. See {@link Connector.targetsEndpoints}. */
   readonly endpoint?: number;
-  /** For a probe after the load: the account to send from, as an earlier {@link Outcome.account} named it. */
+  /** In the recovery phase: the account to send from, as an earlier {@link Outcome.account} named it. */
   readonly account?: string;
   /** The time from the start of the warm-up until the operation was sent. Undefined outside the load. */
   readonly elapsedMs?: number;

@@ -73,7 +73,7 @@ export async function watchCpuSupply(
     supply.push({
       fromMs: (beganUs - startUs) / 1000,
       toMs: (nowUs - startUs) / 1000,
-      loopBusy: performance.eventLoopUtilization(nowLoop, loop).utilization,
+      loopBusy: performance.eventLoopUtilization(nowLoop, loop).utilization || 0,
       ...cpuSharesBetween(times, nowTimes, (nowUs - beganUs) / 1000),
     });
     [beganUs, times, loop] = [nowUs, nowTimes, nowLoop];

@@ -43,6 +43,7 @@ class Chunk {
 export class EventLog {
   readonly #worker: number;
   readonly #run: string | undefined;
+  readonly #unmeasuredPhase: string;
   readonly #chunks: Chunk[] = [];
   readonly #texts: string[] = [];
   readonly #codes = new Map<string, number>();
@@ -50,7 +51,8 @@ export class EventLog {
   readonly #keyIndexes = new Map<string, number>();
 
   /** @param run The run ID, used to distinguish this run's values from values left by an earlier run */
-  constructor(worker: number, run?: string) {
+  constructor(worker: number, run?: string, unmeasuredPhase: "warmup" | "recovery" = "warmup") {
+    this.#unmeasuredPhase = unmeasuredPhase;
     this.#worker = worker;
     this.#run = run;
   }
@@ -138,7 +140,7 @@ export class EventLog {
         return texts(chunk.operation);
       case "phase":
         return Array.from(chunk.measured.subarray(0, chunk.rows), (measured) =>
-          measured === 1 ? "measure" : "warmup",
+          measured === 1 ? "measure" : this.#unmeasuredPhase,
         );
       case "endpoint":
         return Int32Array.from(chunk.endpoint.subarray(0, chunk.rows));

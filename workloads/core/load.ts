@@ -55,6 +55,8 @@ export interface LoadPlan {
   /** The start (inclusive) and end (exclusive) of the time in which operations are due, in µs since the Unix epoch. */
   readonly startUs: number;
   readonly endUs: number;
+  /** Present if the load continues an earlier one, which began at `startUs` and used the lower sequence numbers. */
+  readonly continues?: { readonly firstSequence: number; readonly startUs: number };
 }
 
 /**
@@ -64,6 +66,8 @@ export interface LoadPlan {
 const overdueMs = 5_000;
 /** The interval for checking for overdue operations and for the end of the last operation. */
 const sweepUs = 5_000;
+/** The interval for checking for overdue operations while the users of a closed model are active. */
+const closedSweepUs = 500_000;
 /** The maximum time that an open-model load needs to stop. */
 const stopsWithinUs = 100_000;
 
@@ -84,8 +88,9 @@ interface OperationEnd {
   readonly next: FollowUp | undefined;
 }
 
-/** An operation in flight: its send time and a function to abandon it. */
+/** An operation in flight: its times and a function to abandon it. */
 interface InFlightOperation {
+  readonly intendedUs: number;
   readonly sentUs: number;
   readonly giveUp: () => void;
 }
@@ -112,7 +117,7 @@ export class Load {
    * remains.
    */
   #untilFollowUpsUs = 0;
-  #sequence = 0;
+  #sequence: number;
   /**
    * Follow-ups use a separate sequence range, because their count depends on responses and must not affect the
    * schedule.
@@ -132,6 +137,8 @@ export class Load {
   ) {
     const { spec, worker } = plan;
     this.#plan = plan;
+    this.#sequence = plan.continues?.firstSequence ?? 0;
+    this.#followUpSequence += this.#sequence;
     this.#connector = connector;
     this.#clock = clock;
     this.#observer = observer;
@@ -152,6 +159,15 @@ export class Load {
   /** The number of operations that the connector never settled. Their effect is unknown. */
   get hung(): number {
     return this.#hung;
+  }
+
+  get isStopped(): boolean {
+    return this.#stopped.signal.aborted;
+  }
+
+  /** The time at which the oldest operation in flight was due. */
+  get oldestDueUs(): number | undefined {
+    return this.#inFlight.values().next().value?.intendedUs;
   }
 
   /** Stops sending new operations. */
@@ -221,7 +237,7 @@ export class Load {
         freeUs = Math.max(freeUs, startUs + Math.round(wantedMs * 1000));
         await this.#until(freeUs, signal);
         if (signal.aborted) return;
-        const position = this.#positionOf(user + 1, turn);
+        const position = this.#positionOf(user + 1, turn + (this.#plan.continues?.firstSequence ?? 0));
         const operation = this.#choose(position.random);
         const dueUs = this.#dueBy(freeUs);
         this.#observer.offered(operation, dueUs);
@@ -229,12 +245,12 @@ export class Load {
         freeUs = endedUs + Math.round(thinkTimeMs * 1000);
       }
     };
-    let isDone = false;
+    const done = new AbortController();
     const userLoops = Array.from({ length: usersOf(users, worker, spec.workers) }, (_, user) => runUser(user));
-    const all = Promise.all(userLoops).finally(() => {
-      isDone = true;
-    });
-    await Promise.all([all, this.#sweepUntil(() => isDone)]);
+    const sweep = async (): Promise<void> => {
+      for (; !done.signal.aborted; await this.#until(this.#now() + closedSweepUs, done.signal)) this.#giveUpOverdue();
+    };
+    await Promise.all([Promise.all(userLoops).finally(() => done.abort()), sweep()]);
   }
 
   /** Sends one operation and then its follow-ups. Returns the time at which the last of them ended. */
@@ -250,7 +266,7 @@ export class Load {
 
   async #follow(next: FollowUp, intendedUs: number, endedUs: number, position: SchedulePosition): Promise<number> {
     const dueUs = endedUs + Math.round(next.afterMs * 1000);
-    await this.#until(dueUs);
+    await this.#until(dueUs, this.#plan.continues && this.#stopped.signal);
     this.#untilFollowUpsUs = Math.max(this.#untilFollowUpsUs, dueUs - intendedUs);
     if (this.#stopped.signal.aborted || dueUs >= this.#plan.endUs) {
       return dueUs;
@@ -274,7 +290,7 @@ export class Load {
       random,
       ...(subject === undefined ? {} : { subject }),
       headers: span?.headers ?? noHeaders,
-      elapsedMs: (sentUs - this.#plan.startUs) / 1000,
+      elapsedMs: (sentUs - (this.#plan.continues ?? this.#plan).startUs) / 1000,
       remainingMs: () => (deadlineUs - this.#clock.nowUs()) / 1000,
     };
     this.#observer.sent(operation, intendedUs);
@@ -290,6 +306,7 @@ export class Load {
         resolve({ endedUs: completedUs, next: outcome.next });
       };
       const flight: InFlightOperation = {
+        intendedUs,
         sentUs,
         giveUp: () => {
           this.#hung += 1;

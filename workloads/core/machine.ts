@@ -20,6 +20,8 @@ export interface Machine {
   measureIdleNoise(startUs: number): Promise<Health["idle"]>;
   /** Monitors the driver's event loop delay and CPU usage during the measure phase. */
   watchHealth(span: MeasureSpan): Promise<Pick<Health, "eventLoopDelayMs" | "cpu" | "supply">>;
+  /** Samples the supply of CPU from now until the signal aborts. */
+  watchSupply(startUs: number, ended: AbortSignal): Promise<NonNullable<Health["supply"]>>;
   /** Measures the clock offset again after the load. If the conductor is unreachable, only this reading is lost. */
   compareClocks(): Promise<WorkerResult["clock"]>;
 }
@@ -40,6 +42,8 @@ export function hostMachine(options: HostOptions): Machine {
     clock,
     measureIdleNoise: (startUs) => measureIdleNoise(clock, startUs, conductor, stop),
     watchHealth: (span) => watchHealth(clock, span, stop),
+    watchSupply: (startUs, ended) =>
+      watchCpuSupply(clock, { startUs, fromUs: clock.nowUs(), toUs: Number.POSITIVE_INFINITY }, ended),
     compareClocks: () => compareClocks(options),
   };
 }

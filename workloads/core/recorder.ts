@@ -3,9 +3,10 @@ import type { WorkerResult } from "../../schema/results/run-files.ts";
 import type { Progress, RunStatus } from "../../schema/run/conductor-api.ts";
 import type { RunSpec } from "../../schema/run/spec.ts";
 import type { Clock } from "./clock.ts";
-import type { ConnectorModule } from "./connector.ts";
+import type { ConnectorModule, OperationContext } from "./connector.ts";
 import type { LedgerConnector } from "./ledger-reader.ts";
 import type { Completed } from "./load.ts";
+import type { RecoveryOperation } from "./recovery-load.ts";
 
 /** The part of a checker that runs in the drivers. */
 export interface RecordingChecker extends RegisteredChecker {
@@ -23,7 +24,7 @@ export interface Worker {
 
 /** Collects the observations of one worker. */
 export interface Recorder<Observations = unknown> {
-  /** Receives every operation that has ended. It runs on the path of the load, so it must be fast. */
+  /** Receives every operation that has ended, also in the recovery phase. It runs on the path of the load, so it must be fast. */
   completed?(operation: Completed, isMeasured: boolean): void;
   /** Waits for the network or queries it, after the cool-down. */
   afterLoad?(): Promise<void>;
@@ -50,12 +51,45 @@ export interface DriverWorker extends Worker {
   /** Returns the number of operations that never settled. */
   hung(): number;
   /** Fetches the state of the faults and of the pods from the conductor. */
-  status(): Promise<Pick<RunStatus, "faults" | "unreadyPods">>;
+  status(): Promise<Pick<RunStatus, "faults" | "unreadyPods"> & Partial<Pick<RunStatus, "workers">>>;
 }
 
-export interface BuiltInRecorder extends Omit<Recorder, "afterLoad" | "finish"> {
-  /** Waits for the network to recover after the cool-down. The `afterLoad` of every recorder runs later. */
-  awaitRecovery?(): Promise<void>;
+/** A moment after the measure phase. Times are in Unix milliseconds. */
+export interface RecoveryMoment {
+  readonly nowMs: number;
+  /** Every operation that was due before this time has ended. Of the later ones, only the fast ones have. */
+  readonly settledMs: number;
+  readonly faults: RunStatus["faults"];
+  readonly unreadyPods: NonNullable<RunStatus["unreadyPods"]>;
+}
+
+/** A pod or an account that an operation should be tried at. */
+export interface Target {
+  readonly operation: string;
+  readonly context: Pick<OperationContext, "endpoint" | "account">;
+}
+
+/** Something that has not been shown to work again. */
+export interface PendingSubject {
+  /** Completes "waiting for". */
+  readonly name: string;
+  readonly untilMs: number;
+  readonly target?: Target | undefined;
+}
+
+export interface RecoveryState {
+  readonly pending: readonly PendingSubject[];
+  readonly isViolated?: boolean;
+  /** True if the network is damaged so that its recovery has no meaning, as after a fork. */
+  readonly isOver?: boolean;
+  /** True while a fault lasts or a pod is not ready. */
+  readonly isStartup?: boolean;
+}
+
+export interface BuiltInRecorder extends Omit<Recorder, "completed" | "afterLoad" | "finish"> {
+  completed?(operation: RecoveryOperation, isMeasured: boolean): void;
+  /** Returns what the recovery phase must still wait for. It is called at least once, before `afterLoad`. */
+  checkRecovery?(moment: RecoveryMoment): Awaitable<RecoveryState>;
   /** @param extraMs The unused part of the cool-down, which extends the recorder's own limit for waiting */
   afterLoad?(extraMs?: number): Promise<void>;
   /** Returns fields for the worker's progress report, about once a second. */

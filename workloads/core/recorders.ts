@@ -5,7 +5,14 @@ import { registeredBuiltInCheckers } from "../../schema/checkers/registry.ts";
 import type { Progress } from "../../schema/run/conductor-api.ts";
 import { checkerFile, type RunSpec } from "../../schema/run/spec.ts";
 import type { Completed } from "./load.ts";
-import type { BuiltInRecorder, BuiltInRecording, DriverWorker, RecordingChecker } from "./recorder.ts";
+import type {
+  BuiltInRecorder,
+  BuiltInRecording,
+  DriverWorker,
+  RecordingChecker,
+  RecoveryMoment,
+  RecoveryState,
+} from "./recorder.ts";
 
 /**
  * Loads the built-in checkers and the run's custom checkers.
@@ -30,9 +37,17 @@ export async function startRecorders(checkers: readonly RecordingChecker[], work
       for (const recorder of recorders.values()) recorder.completed?.(operation, isMeasured);
     },
     progress: (): Partial<Progress> => Object.assign({}, ...[...recorders.values()].map((one) => one.progress?.())),
+    async checkRecovery(moment: RecoveryMoment): Promise<RecoveryState> {
+      const states = await Promise.all([...recorders.values()].map((recorder) => recorder.checkRecovery?.(moment)));
+      return {
+        pending: states.flatMap((state) => state?.pending ?? []),
+        isViolated: states.some((state) => state?.isViolated),
+        isOver: states.some((state) => state?.isOver),
+        isStartup: states.some((state) => state?.isStartup),
+      };
+    },
     async afterLoad(unusedCooldownMs: number): Promise<void> {
       const untilMs = worker.clock.nowUs() / 1000 + unusedCooldownMs;
-      for (const recorder of recorders.values()) await recorder.awaitRecovery?.();
       for (const recorder of recorders.values())
         await recorder.afterLoad?.(Math.max(0, untilMs - worker.clock.nowUs() / 1000));
     },

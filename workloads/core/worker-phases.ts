@@ -1,6 +1,7 @@
 import { writeFile } from "node:fs/promises";
 import {
   type Measurements,
+  recoveryEventsFile,
   type WorkerResult,
   workerResultSchema,
   workerResultVersion,
@@ -20,6 +21,7 @@ import { combineObservers } from "./observers.ts";
 import { OperationStats } from "./operation-stats.ts";
 import type { BuiltInRecording, DriverWorker, RecordingChecker } from "./recorder.ts";
 import { startRecorders } from "./recorders.ts";
+import { RecoveryPhase } from "./recovery-phase.ts";
 import type { StartTelemetry } from "./telemetry/load.ts";
 import { type Tables, writeTable } from "./write-parquet.ts";
 
@@ -73,7 +75,7 @@ export async function runPhases(task: WorkerIdentity, session: WorkerSession): P
   const events = new EventLog(worker, spec.run);
   const recorder = new OperationStats(Object.keys(spec.operations), startUs, measureUs, events, session.secrets);
   const { connector, stop, over } = session;
-  const recorders = await startRecorders(session.checkers, {
+  const driver: DriverWorker = {
     spec,
     index: worker,
     system: session.system,
@@ -82,9 +84,10 @@ export async function runPhases(task: WorkerIdentity, session: WorkerSession): P
     startUs,
     stop,
     over,
-    hung: (): number => load.hung,
+    hung: (): number => load.hung + recoveryPhase.hung,
     status: () => session.conductor.status(statusTimeoutMs),
-  });
+  };
+  const recorders = await startRecorders(session.checkers, driver);
   const telemetry = session.beginTelemetry(measureUs);
   const observer: LoadObserver = {
     offered: recorder.offered.bind(recorder),
@@ -101,13 +104,35 @@ export async function runPhases(task: WorkerIdentity, session: WorkerSession): P
   const stopLoad = (): void => load.stop();
   session.stop.addEventListener("abort", stopLoad, { once: true });
   if (spec.stopOnViolation) session.runEnded.signal.addEventListener("abort", () => load.abandon(), { once: true });
+  const cool = () =>
+    coolDown({
+      spec,
+      clock,
+      stop,
+      limitUs: endUs + spec.phases.cooldownMs * 1000,
+      hasOwnMeasurements: connector.measureAfter !== undefined,
+      faults: async () => (await driver.status()).faults,
+    });
+  let connectorResults: ReturnType<typeof measureAfterLoad> | undefined;
+  const measureOnce = () => (connectorResults ??= measureAfterLoad(session));
+  const recoveryEvents = new EventLog(worker, spec.run, "recovery");
+  const recoveryPhase = new RecoveryPhase(driver, {
+    plan,
+    watchSupply: machine.watchSupply,
+    check: recorders.checkRecovery,
+    completed: (done) => {
+      recoveryEvents.add(done, false, done.outcome.ok ? "ok" : (done.outcome.code ?? "error"));
+      recorders.completed(done, false);
+    },
+    beforeLoad: (connector.measureAfter ?? connector.tables) && (() => cool().then(measureOnce)),
+  });
 
   const ended = new AbortController();
   session.over.addEventListener("abort", () => ended.abort(), { once: true });
   const reports = reportProgress(
     clock,
     recorder,
-    recorders.progress,
+    () => ({ ...recorders.progress(), ...(recoveryPhase.progress && { recovery: recoveryPhase.progress }) }),
     session,
     { startUs, measureUs, endUs },
     ended.signal,
@@ -129,18 +154,11 @@ export async function runPhases(task: WorkerIdentity, session: WorkerSession): P
   const own = { ...session.before, ...(await during) };
   const loadEndedUs = clock.nowUs();
   const clockReading = await machine.compareClocks();
-  const unusedMs = await coolDown({
-    spec,
-    clock,
-    stop,
-    limitUs: endUs + spec.phases.cooldownMs * 1000,
-    hasOwnMeasurements: connector.measureAfter !== undefined,
-    faults: async () => (await session.conductor.status(statusTimeoutMs)).faults,
-  });
+  const recovery = await recoveryPhase.run();
+  const unusedMs = await cool();
   await recorders.afterLoad(unusedMs);
-  const faults = async () => (await session.conductor.status(deliveryLimitMs)).faults;
-  Object.assign(own, await session.connector.measureAfter?.(session.stop, faults));
-  const tables = (await session.connector.tables?.()) ?? {};
+  const { measurements, tables } = await measureOnce();
+  Object.assign(own, measurements);
   const { result: recorded, files } = await recorders.finish();
   ended.abort();
   await reports;
@@ -162,11 +180,21 @@ export async function runPhases(task: WorkerIdentity, session: WorkerSession): P
       inFlightLimit: load.maxInFlight,
       ...(idle === undefined ? {} : { idle }),
     },
+    recovery,
     ...recorded,
     ...(Object.keys(own).length === 0 ? {} : { own }),
     ...(sent === undefined ? {} : { telemetry: sent }),
   });
-  return { result, events, files, tables };
+  const recoveryFile = recovery.hasLoad && { [recoveryEventsFile]: (path: string) => recoveryEvents.write(path) };
+  return { result, events, files: { ...files, ...recoveryFile }, tables };
+}
+
+async function measureAfterLoad({ connector, conductor, stop }: WorkerSession) {
+  const measurements = await connector.measureAfter?.(
+    stop,
+    async () => (await conductor.status(deliveryLimitMs)).faults,
+  );
+  return { measurements, tables: (await connector.tables?.()) ?? {} };
 }
 
 /** Returns the planned phases, truncated at the time the worker was stopped. */

@@ -1,6 +1,7 @@
 import type { Violation } from "../../../analysis/checkers/judgement.ts";
 import { formatNames } from "../../../analysis/report/format.ts";
-import { type Branch, type FinalBlockResult, type FinalBlocks, shortHash } from "./final-blocks.ts";
+import { shortHash } from "../terms.ts";
+import type { Branch, FinalBlockResult, FinalBlocks } from "./final-blocks.ts";
 import { type ChainFindings, type ChainRun, fixes, formatRunTime } from "./run.ts";
 
 const maxShownHeights = 5;

@@ -1,9 +1,10 @@
 import { median } from "../../../analysis/metrics/numbers.ts";
 import { formatTenths, plural } from "../../../analysis/report/format.ts";
+import { never } from "../../shared/liveness/limits.ts";
 import { podNameOf } from "../../shared/pod-names.ts";
 import type { FinalBlocks } from "./final-blocks.ts";
 import { type ChainFindings, type ChainRun, formatRunTime } from "./run.ts";
-import { faultReleaseTimes, never } from "./settle-period.ts";
+import { faultReleaseTimes } from "./settle-period.ts";
 
 /** A gap is reported as a halt above this multiple of the usual interval. With finality by depth, long gaps occur by chance. */
 const unusualGapFactors = { usual: 3, byDepth: 5 };

@@ -1,12 +1,16 @@
-import { formatMs, formatNames, formatTenths } from "../../../analysis/report/format.ts";
+import { formatNames, formatTenths } from "../../../analysis/report/format.ts";
 import type { Endpoint } from "../../../schema/run/spec.ts";
-import { minRelapses } from "../../shared/relapses.ts";
-import type { HeightSample, HeightTimeline } from "../heights.ts";
-import { keepUpWindowMs, pollIntervalMs } from "../poll-timing.ts";
+import { reportOutcomes } from "../../shared/liveness/findings.ts";
+import { never } from "../../shared/liveness/limits.ts";
+import { bySeverity, judgeRecovery } from "../../shared/liveness/rule.ts";
+import type { Judged } from "../../shared/liveness/subject.ts";
+import type { HeightTimeline } from "../heights.ts";
+import { pollIntervalMs } from "../poll-timing.ts";
 import { heightTable } from "../report/height-table.ts";
-import type { RecoveryLimits } from "./run.ts";
-import { type ChainFindings, type ChainRun, fixes, formatPodCount } from "./run.ts";
-import { faultReleaseTimes, hasWaitedInFull, never, settleMidpointMs, whyWaitIsInconclusive } from "./settle-period.ts";
+import { type ChainContext, contextOf } from "../subjects/context.ts";
+import { type MemberSubject, memberSubjects } from "../subjects/members.ts";
+import { addFinding, type ChainFindings, type ChainRun, fixes, formatPodCount } from "./run.ts";
+import { faultReleaseTimes, hasWaitedInFull } from "./settle-period.ts";
 
 /** How far one member was behind the others. */
 export interface MemberProgress {
@@ -15,63 +19,34 @@ export interface MemberProgress {
   readonly lag: number;
   /** The longest time that the member needed to catch up, in milliseconds, or infinity if it never did. */
   readonly catchUpMs: number;
-  /** The kind of height (head or final) in which the member was still behind at the end of the run. */
-  readonly behindIn: HeightKind | undefined;
+  /** The worse of the outcomes for its head and its final height. */
+  readonly outcome: Judged<MemberSubject>;
 }
 
-type HeightKind = "head" | "final";
-type Heights = Pick<HeightSample, HeightKind>;
-
-/**
- * Returns the greatest head and final height that members reported at the given time. The heights can decrease over
- * time.
- */
-function highestAt({ timelines }: ChainRun, atMs = never): Heights {
-  const sightings = timelines.map((timeline) => timeline.at(atMs));
-  return {
-    head: Math.max(...sightings.map(({ head }) => head)),
-    final: Math.max(...sightings.map(({ final }) => final)),
-  };
-}
-
-/** Returns the heights that a member reported shortly before a time. Those of a load balancer step back and forth. */
-function heightsInWindow(run: ChainRun, timeline: HeightTimeline, kind: HeightKind, toMs = run.all.endMs): number[] {
-  const fromMs = Math.max(run.all.waitFromMs, toMs - keepUpWindowMs(run.spec.endpoints.length));
-  return timeline.heightsDuring(kind, Math.min(fromMs, toMs), toMs === run.all.endMs ? never : toMs);
-}
-
-/**
- * Measures the progress of each member. A member must reach the heights that the network had when the load ended, and
- * its lag behind the moving head must return to what it was at the start. The head is checked in addition to the final
- * height, which may advance only once per epoch.
- */
 export function measureMemberProgress(run: ChainRun): MemberProgress[] {
-  const { all, settings } = run;
-  const atEnd = highestAt(run);
-  const afterLoad = highestAt(run, all.waitFromMs);
-  const inMiddle = highestAt(run, settleMidpointMs(all));
-  const isComplete = hasWaitedInFull(run, all);
-  // With depth-based finality, the final height is derived from the head.
-  const measures: HeightKind[] = settings.depth > 0 ? ["head"] : ["final", "head"];
+  const {
+    all,
+    lastChecks: [check],
+  } = run;
+  const judge = (context: ChainContext) => judgeRecovery(memberSubjects(context), context.timeline);
+  const outcomes = judge(check);
+  // A member can also stop after the recovery phase, for example at its second start.
+  const isLeftBehind = (timeline: HeightTimeline) => timeline.at().state !== "ok" || timeline.at().head < all.target;
+  const left = run.spec.endpoints.filter((_, index) => isLeftBehind(run.timelines[index] as HeightTimeline));
+  if (left.length > 0 && hasWaitedInFull(run, all)) {
+    const atEnd = judge(contextOf({ ...check, observed: all, timeline: { ...check.timeline, nowMs: all.endMs } }));
+    outcomes.push(...atEnd.filter(({ subject }) => left.includes(subject.endpoint)));
+  }
+  const byMember = Map.groupBy(outcomes.sort(bySeverity), ({ subject }) => subject.endpoint);
   const hasRewound = run.timelines.every((timeline) =>
     [...timeline].some(({ head }, index) => head < timeline.sampleAt(index - 1).head),
   );
   return run.spec.endpoints.map((endpoint, memberIndex) => {
     const timeline = run.timelines[memberIndex] as HeightTimeline;
-    const last = timeline.at();
-    const isBehind = (measure: HeightKind): boolean => {
-      const reached = Math.max(...heightsInWindow(run, timeline, measure));
-      if (reached >= atEnd[measure]) return false;
-      const hasLeft = last.state !== "ok" && last.atMs <= (isComplete ? settleMidpointMs(all) : all.waitFromMs);
-      const standsStill =
-        isComplete && reached < inMiddle[measure] && reached <= timeline.at(settleMidpointMs(all))[measure];
-      return reached < afterLoad[measure] || hasLeft || standsStill;
-    };
-    const { keptUpAtMs = never, behindIn: laggingIn } = all.lags?.[endpoint.ordinal] ?? {};
-    const hasKeptUp = keptUpAtMs >= (isComplete ? settleMidpointMs(all) : all.waitFromMs);
-    const behindIn = measures.find(isBehind) ?? (hasKeptUp ? undefined : laggingIn);
+    const outcome = byMember.get(endpoint)?.[0] as Judged<MemberSubject>;
     const { lag, catchUpMs } = lagOf(run, endpoint, timeline, hasRewound);
-    return { endpoint, timeline, lag, catchUpMs: behindIn === undefined ? catchUpMs : never, behindIn };
+    const isBehind = outcome.state === "violated" || (outcome.state === "pending" && left.includes(endpoint));
+    return { endpoint, timeline, lag, catchUpMs: isBehind ? never : catchUpMs, outcome };
   });
 }
 
@@ -104,7 +79,7 @@ function lagOf(
     const { atMs, head } = timeline.sampleAt(index);
     const untilMs = index + 1 < timeline.length ? timeline.sampleAt(index + 1).atMs : run.all.endMs;
     const dueMs = Math.max(run.measureFromMs, heads.reachedAtMs(head + 1) + slackMs);
-    const isAtTop = hasRewound && head >= highestAt(run, untilMs - 1).head;
+    const isAtTop = hasRewound && run.timelines.every((other) => head >= other.at(untilMs - 1).head);
     if (dueMs > atMs || isAtTop) caughtUp(atMs);
     if (dueMs >= untilMs || isAtTop) continue;
     behindSinceMs = Math.min(behindSinceMs, Math.max(atMs, dueMs));
@@ -115,102 +90,53 @@ function lagOf(
 }
 
 /** Reports the members that did not catch up: as a violation if that is certain, and otherwise as an unknown result. */
-export function judgeCatchUp(
-  run: ChainRun,
-  members: readonly MemberProgress[],
-  limits: RecoveryLimits,
-  findings: ChainFindings,
-): void {
-  const loadEndMs = run.measureFromMs + run.spec.phases.measureMs;
-  const stuck: MemberProgress[] = [];
-  for (const member of members) {
-    const { endpoint, timeline, lag, catchUpMs, behindIn } = member;
+export function judgeCatchUp(run: ChainRun, members: readonly MemberProgress[], findings: ChainFindings): void {
+  const { terms, heads, all } = run;
+  for (const { endpoint, lag, catchUpMs } of members) {
     findings.metrics[`block_lag.${endpoint.ordinal}`] = lag;
     findings.metrics[`catch_up_time.${endpoint.ordinal}`] = catchUpMs;
-    if (behindIn === undefined) continue;
-    const why = whyLagIsInconclusive(run, member, behindIn, members);
-    const text = `${endpoint.pod} was behind when the run ended, but ${why ?? "CPU was short"}.`;
-    const lowestAt = (atMs: number) => Math.min(...heightsInWindow(run, timeline, behindIn, atMs));
-    const isAdvancing = lowestAt(run.all.endMs) > lowestAt(settleMidpointMs(run.all));
-    if (why !== undefined) findings.unknown.push({ text, fix: fixes.settle, property: "catch-up" });
-    else if (isAdvancing && limits.wasShortOfCpu(run.measureFromMs, loadEndMs))
-      findings.unknown.push({ text, fix: fixes.again, property: "catch-up", machine: true });
-    else stuck.push(member);
   }
   const longestMs = Math.max(...members.map(({ catchUpMs }) => catchUpMs));
-  findings.metrics.stuck_members = stuck.length;
   findings.metrics.block_lag = Math.max(...members.map(({ lag }) => lag));
   findings.metrics.catch_up_time = longestMs;
-  if (stuck.length > 0) findings.violations.push(describeStuck(run, stuck));
-  else if (members.length === 1) findings.notApplicable.push("catch-up");
-  else if (findings.violations.some(({ kind }) => kind === "stalled-chain") && !hasGrownAfterLoad(run))
-    findings.notChecked["catch-up"] = `the ${run.terms.chain} halted, so there was nothing to catch up with`;
+
+  const { violated = [], pending = [] } = Object.groupBy(members, ({ outcome }) => outcome.state);
+  // If no answer of a member could ever be read, the requests may be wrong for it.
+  const unreadable = violated.filter(
+    ({ timeline }) => ![...timeline].some(({ state }) => state === "ok") && timeline.at().state !== "silent",
+  );
+  for (const { endpoint, timeline } of unreadable) {
+    const text = `${endpoint.pod} was behind when the run ended, but its answer could not be read: ${timeline.at().problem}.`;
+    addFinding(findings, "catch-up", { unknown: { text, fix: fixes.section } });
+  }
+  const stuck = violated.filter((member) => !unreadable.includes(member));
+  const [ofStuck = {}, ofPending = {}] = [stuck, pending].map((some) => reportMembers(run, some));
+  findings.metrics.stuck_members = ofStuck.violation === undefined ? 0 : stuck.length;
+  addFinding(findings, "catch-up", ofStuck);
+  const isHalted =
+    findings.violations.some(({ kind }) => kind === "stalled-chain") && heads.at(never) === heads.at(all.waitFromMs);
+  if (members.length === 1) findings.notApplicable.push("catch-up");
+  else if (isHalted && pending.length === 0)
+    findings.notChecked["catch-up"] = `the ${terms.chain} halted, so there was nothing to catch up with`;
   else {
     const reached = Math.min(...members.map(({ timeline }) => timeline.at().head));
     const slowest = longestMs > 0 ? `; the slowest was behind for ${formatTenths(longestMs)}` : "";
-    findings.held["catch-up"] = `${formatPodCount(members)} reached ${run.terms.height} ${reached}${slowest}`;
+    const held = `${formatPodCount(members)} reached ${terms.height} ${reached}${slowest}`;
+    addFinding(findings, "catch-up", { held, ...ofPending });
   }
 }
 
-const relapsesOf = ({ all }: ChainRun, { ordinal }: Endpoint): number => all.lags?.[ordinal]?.relapses ?? 0;
-
-const hasGrownAfterLoad = ({ heads, all }: ChainRun): boolean => heads.at(never) > heads.at(all.waitFromMs);
-
-function whyLagIsInconclusive(
-  run: ChainRun,
-  { endpoint, timeline }: MemberProgress,
-  measure: HeightKind,
-  members: readonly MemberProgress[],
-): string | undefined {
-  const { all } = run;
-  const last = timeline.at();
-  const whyNot = whyWaitIsInconclusive(run, endpoint);
-  if (whyNot !== undefined) return whyNot;
-  const hasHead = last.head >= highestAt(run, all.waitFromMs).head;
-  if (last.state === "unreadable" || (last.state === "no-final" && hasHead))
-    return `its answer could not be read: ${last.problem}`;
-  if (!members.some((other) => other.behindIn === undefined && other.timeline.at().state === "ok"))
-    return "no member that was up to date answered at the end";
-  if (!hasWaitedInFull(run, all)) return "the wait after the load ended early";
-  const relapses = relapsesOf(run, endpoint);
-  if (relapses >= minRelapses) return undefined;
-  const lowestHead = Math.min(...heightsInWindow(run, timeline, "head"));
-  const isLevel = lowestHead >= highestAt(run, all.endMs - 2 * keepUpWindowMs(members.length)).head;
-  if (relapses > 1 || (relapses === 1 && isLevel)) return "it had caught up in between";
-  const middleMs = settleMidpointMs(all);
-  const lagAt = (kind: HeightKind, atMs: number): number =>
-    highestAt(run, atMs)[kind] - Math.min(...heightsInWindow(run, timeline, kind, atMs));
-  // A constant lag varies by a block or two between polls.
-  const isGaining = (kind: HeightKind): boolean =>
-    last[kind] > timeline.at(middleMs)[kind] &&
-    lagAt(kind, middleMs) - lagAt(kind, all.endMs) > (hasGrownAfterLoad(run) ? 2 : 0);
-  return last.state === "ok" && (isGaining(measure) || (!hasHead && isGaining("head")))
-    ? "it was still catching up"
-    : undefined;
-}
-
-function describeStuck(run: ChainRun, stuck: readonly MemberProgress[]): ChainFindings["violations"][number] {
-  const { terms } = run;
-  const { endpoint, timeline, behindIn = "head" } = stuck[0] as MemberProgress;
-  const last = timeline.at();
-  const height = `${behindIn === "final" ? terms.finalHeight : terms.height} ${Math.max(0, Math.min(...heightsInWindow(run, timeline, behindIn)))}`;
-  const where = last.state === "silent" ? "did not answer" : `was at ${height}`;
-  const relapses = relapsesOf(run, endpoint);
-  const pods = formatNames(stuck.map(({ endpoint }) => endpoint.pod));
-  const cause =
-    relapses >= minRelapses ? `${pods} fell behind ${relapses} times without a fault` : `${pods} never caught up`;
-  const stalled = stuck.map((one) => ({
-    pod: one.endpoint.pod,
-    timeline: one.timeline,
-    measure: one.behindIn ?? "head",
+function reportMembers(run: ChainRun, members: readonly MemberProgress[]) {
+  const outcomes = members.map(({ outcome }) => outcome);
+  const relapses = outcomes.every((one) => one.state !== "held" && one.finding.kind === "interruptions");
+  const rows = members.map(({ endpoint: { pod }, timeline, outcome }) => ({
+    pod,
+    timeline,
+    measure: outcome.subject.kind,
   }));
-  const subject = stuck.length > 1 ? endpoint.pod : "it";
-  const detail = `${formatMs(run.settings.settleMs)} after the load, ${subject} ${where} while the ${terms.chain} was at ${highestAt(run)[behindIn]}`;
-  return {
+  return reportOutcomes(run.surroundings, run.lastChecks[0].timeline, outcomes, {
     kind: "stuck-member",
-    cause,
-    text: `${cause}: ${detail}`,
-    atMs: Math.round(Math.min(last.atMs, run.all.waitFromMs) - run.measureFromMs),
-    proof: heightTable(run, `${formatPodCount(stuck)} behind`, stalled, never),
-  };
+    cause: `${formatNames(rows.map(({ pod }) => pod))} ${relapses ? "kept falling behind" : "never caught up"}`,
+    proof: heightTable(run, `${formatPodCount(members)} behind`, rows, never),
+  });
 }

@@ -1,11 +1,12 @@
 import { formatCount, formatNames, formatTenths, plural } from "../../../analysis/report/format.ts";
 import { endOfFault, startOfFault } from "../../../schema/run/spec.ts";
+import { never } from "../../shared/liveness/limits.ts";
 import { podNameOf } from "../../shared/pod-names.ts";
 import type { HeightTimeline } from "../heights.ts";
 import type { MemberProgress } from "./catch-up.ts";
 import type { FinalBlocks } from "./final-blocks.ts";
 import { type ChainFindings, type ChainRun, fixes, formatPodCount, formatRunTime, lastErrorClause } from "./run.ts";
-import { faultReleaseTimes, never } from "./settle-period.ts";
+import { faultReleaseTimes } from "./settle-period.ts";
 
 /** The minimum fraction of the run's final heights that must have been compared. */
 const minComparedShare = 0.9;

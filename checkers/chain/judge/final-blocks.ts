@@ -43,8 +43,6 @@ export function heightsOfBlocks({ rows, data, texts }: ChainTable<"chain_blocks"
   return heights;
 }
 
-export const shortHash = (hash: string): string => (hash.length > 14 ? `${hash.slice(0, 12)}…` : hash || "none");
-
 /** The final results of all members, by height. A result is either a block or proof that the height has no block. */
 export class FinalBlocks {
   /** The heights that have a final result, in ascending order. */

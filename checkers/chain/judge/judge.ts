@@ -1,9 +1,8 @@
 import type { BuiltInJudgement } from "../../../analysis/checkers/judgement.ts";
 import type { AnalyzedRun } from "../../../analysis/checkers/recorded-run.ts";
-import { haltingStolenShare, wasShortOfCpu } from "../../../analysis/checks/cpu-starvation.ts";
 import { formatCount, formatMs, formatNames, formatTenths } from "../../../analysis/report/format.ts";
 import type { MeasuredSystem } from "../../../schema/checkers/measured-system.ts";
-import { comparedPods, podsWithChain, withoutGroupPods } from "../../../schema/network/groups.ts";
+import { comparedPods, podsWithChain } from "../../../schema/network/groups.ts";
 import { isTwin } from "../../../schema/network/validators.ts";
 import { splitMetric } from "../../../schema/objectives/metric-names.ts";
 import type { TextTable } from "../../../schema/results/summary.ts";
@@ -12,8 +11,8 @@ import { systemOf } from "../../../schema/systems/index.ts";
 import { podNameOf } from "../../shared/pod-names.ts";
 import { HeightTimeline, PeakHeight } from "../heights.ts";
 import type { ChainObservations } from "../read-observations.ts";
-import { exemptValidators } from "../record/validator-watch.ts";
 import { chainSection } from "../report/report-section.ts";
+import { signedBlocksOf } from "../signed-blocks.ts";
 import { type ChainProperty, propertyTitles, termsOf } from "../terms.ts";
 import { setHistoryOf } from "../validator-sets.ts";
 import { judgeAgreement } from "./agreement.ts";
@@ -21,14 +20,14 @@ import { measureBlockTimes, measureReorgs } from "./block-metrics.ts";
 import { judgeCatchUp, type MemberProgress, measureMemberProgress } from "./catch-up.ts";
 import { judgeCoverage } from "./coverage.ts";
 import { FinalBlocks } from "./final-blocks.ts";
+import { lastCheckOf } from "./last-checks.ts";
 import { whyMisconfigured, whyTablesIncomplete } from "./observation-checks.ts";
 import { judgeEquivocation, judgeParticipation } from "./participation.ts";
 import { longestQuorumGapMs } from "./quorum-gap.ts";
-import { judgeRecovery } from "./recovery.ts";
+import { judgeChainRecovery } from "./recovery.ts";
 import { judgeRetention } from "./retention.ts";
 import { type ChainFindings, type ChainRun, emptyFindings, fixes } from "./run.ts";
 import { weightsDueAt } from "./set-changes.ts";
-import { signedBlocksOf } from "./signed-blocks.ts";
 import { TransactionLookup } from "./transaction-lookup.ts";
 import { judgeTransactions, reportReversals } from "./transactions.ts";
 import { describeByzantineShare, judgeTwins } from "./twins.ts";
@@ -88,29 +87,26 @@ export function judge(analyzed: JudgeInput, settings: ChainRun["settings"]): Bui
   const isReread = settings.isLog && run.all.unreadEntries === undefined && !run.all.isInterrupted;
   const lookup = new TransactionLookup(run, blocks, lostHeights);
   const reversals = isSplit ? [] : reportReversals(run, lookup, findings);
-  const limits = {
-    recoverMs: experiment.recover,
-    wasShortOfCpu: (fromMs: number, toMs: number) => wasShortOfCpu(analyzed, fromMs, toMs, haltingStolenShare),
-  };
-  const haltedUntilMs = isSplit ? undefined : judgeRecovery(run, lookup, limits, findings);
+  const haltedUntilMs = isSplit ? undefined : judgeChainRecovery(run, findings);
   if (isSplit) skipAfterFork(["recovery", "catch-up"], experiment.waive, findings);
-  else judgeCatchUp(run, members, limits, findings);
+  else judgeCatchUp(run, members, findings);
   if (hasTransactions && isSplit && !isReread) skipAfterFork(["inclusion", "uniqueness"], experiment.waive, findings);
   else if (hasTransactions) judgeTransactions(run, lookup, Object.keys(system.times), findings);
   const stall = measureBlockTimes(run, blocks, haltedUntilMs, findings);
-  const weights = system.validators?.weights ?? withoutGroupPods(spec.endpoints).map(() => 1);
-  const signedBlocks = signedBlocksOf(run, blocks);
+  const { weights = [] } = run.lastChecks[0].chain;
+  const signedBlocks = signedBlocksOf(
+    run.all.chain_validators,
+    (height, hash) => height > (run.all.startHeight ?? 0) && blocks.hashAt(height) === hash,
+  );
   const sets = setHistoryOf(run.all);
-  const expected = { weights, sets, exempt: exemptValidators(spec.endpoints, run.all.identities) };
-  const whyNoValidators = whyValidatorsAreUnjudged(run, isSplit, findings);
   for (const property of ["participation", "equivocation"] as const) {
     if (findings.notApplicable.includes(property)) continue;
     if (run.all.validatorProblem !== undefined) {
       const text = `the validators of a block could not be read, at ${run.all.validatorProblem}.`;
       findings.unknown.push({ text, fix: fixes.section, property });
-    } else if (property === "equivocation") judgeEquivocation(run, signedBlocks, expected, findings);
-    else if (whyNoValidators !== undefined) findings.notChecked.participation = whyNoValidators;
-    else judgeParticipation(run, signedBlocks, expected, limits, findings);
+    } else if (property === "equivocation") judgeEquivocation(run, signedBlocks, findings);
+    else if (isSplit) findings.notChecked.participation = "the members ended on different branches";
+    else judgeParticipation(run, findings);
   }
   const weightsAt = (atMs: number) => (sets === undefined ? weights : weightsDueAt(run, sets, atMs));
   const quorumGapMs = longestQuorumGapMs(run, weightsAt, finality?.quorumRule);
@@ -153,17 +149,8 @@ function blindSpotsOf({ servesState }: MeasuredSystem, namesValidators: boolean,
   ];
 }
 
-/** Without one growing chain, a validator has no blocks to take part in. */
-function whyValidatorsAreUnjudged({ terms }: ChainRun, isSplit: boolean, findings: ChainFindings): string | undefined {
-  if (isSplit) return "the members ended on different branches";
-  const hasRecovered = findings.held.recovery !== undefined;
-  return hasRecovered ? undefined : `the ${terms.chain} was not shown to work at the end`;
-}
-
-function createChainRun(
-  { spec, faults, measureFromMs, objectives, observations, conductor }: JudgeInput,
-  settings: ChainRun["settings"],
-): ChainRun {
+function createChainRun(analyzed: JudgeInput, settings: ChainRun["settings"]): ChainRun {
+  const { spec, faults, measureFromMs, objectives, observations, conductor } = analyzed;
   const workers = observations.filter((one) => one !== null);
   const all = workers[0] as ChainObservations;
   const endpoints = comparedPods(spec.endpoints);
@@ -184,6 +171,8 @@ function createChainRun(
     upgrades: conductor === undefined ? [] : executedUpgrades(spec, conductor),
     workers,
     all,
+    lastChecks: [lastCheckOf(analyzed, all), ...workers.slice(1).map((worker) => lastCheckOf(analyzed, worker))],
+    surroundings: analyzed,
     heads: new PeakHeight(heights, "head"),
     finals: new PeakHeight(heights, "final"),
     timelines: endpoints.map(({ ordinal }) => timelineOf(ordinal)),

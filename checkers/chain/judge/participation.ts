@@ -1,192 +1,114 @@
-import { formatNames, formatTenths, plural } from "../../../analysis/report/format.ts";
-import { withoutGroupPods } from "../../../schema/network/groups.ts";
-import { significanceLevel } from "../../shared/failure-shares.ts";
-import {
-  activeValidators,
-  appearances,
-  departureOf,
-  hasLeftByDesign,
-  type OverdueDuty,
-  overdueDuties,
-  proposerIn,
-  proposersRotate,
-  reportedSet,
-  type SignedBlock,
-  showsValidatorSet,
-  unnamedAbsentees,
-} from "../duties.ts";
-import type { exemptValidators } from "../record/validator-watch.ts";
-import { memberValidators, overdueSeatDuties, tenuresOf } from "../seats.ts";
-import { type SetHistory, setHistoryOf } from "../validator-sets.ts";
-import { faultEndTimesOf } from "./recovery.ts";
-import { type ChainFindings, type ChainRun, fixes, formatRunTime, type RecoveryLimits, unknownForCpu } from "./run.ts";
-import { describeSeats, judgeJailings } from "./set-changes.ts";
-import { whyWaitIsInconclusive } from "./settle-period.ts";
-import { validatorName } from "./signed-blocks.ts";
-
-/** A validator that is silent for less time may still be starting. */
-const minSilenceMs = 30_000;
-/** A validator that signs is suspected of failing to propose if its absence is less likely than this. */
-const suspicionLevel = 0.05;
-/** The sets of the last blocks may still have been on their way when the run ended. */
-const maxUnreadSets = 3;
-
-/** The validators' weights and exemptions, from the experiment. */
-export interface ExpectedValidators {
-  readonly weights: readonly number[];
-  readonly exempt: ReturnType<typeof exemptValidators>;
-  /** The sets that were read from the chain, which replace the weights. */
-  readonly sets?: SetHistory | undefined;
-}
-
-/** Checks that every validator signs and proposes at the end of the run. */
-export function judgeParticipation(
-  run: ChainRun,
-  blocks: readonly SignedBlock[],
-  expected: ExpectedValidators,
-  limits: RecoveryLimits,
-  findings: ChainFindings,
-): void {
-  const hasSigners = blocks.some(({ signers }) => signers.length > 0);
-  if (!hasSigners && !proposersRotate(blocks)) {
-    findings.notChecked.participation = blocks.some(({ proposer }) => proposer !== undefined)
-      ? "the proposer does not rotate, and the blocks name no signers"
-      : "the blocks of the run name no proposer or signers";
-    return;
-  }
-  const { hasFaults, readyMs } = faultEndTimesOf(run);
-  const { weights, exempt, sets } = expected;
-  if (sets !== undefined && sets.height < (blocks.at(-1)?.height ?? 0) - maxUnreadSets) {
-    const text = `the validator set could not be read after height ${sets.height} (${run.all.validatorSets?.problem}).`;
-    findings.unknown.push({
-      text,
-      fix: "Let the members keep the state of recent heights.",
-      property: "participation",
-    });
-    return;
-  }
-  const positive = weights.filter((weight) => weight > 0);
-  const times = {
-    faultsEndMs: hasFaults ? readyMs : Number.NEGATIVE_INFINITY,
-    loadEndMs: run.measureFromMs + run.spec.phases.measureMs,
-    lightestWeight: (Math.min(...positive) * positive.length) / positive.reduce((sum, weight) => sum + weight, 0),
-  };
-  const members = memberValidators(withoutGroupPods(run.spec.endpoints).length, run.all.identities);
-  const tenures = sets && tenuresOf(blocks, sets, members).filter(({ validator }) => !exempt.names.includes(validator));
-  if (tenures !== undefined && judgeJailings(run, tenures, limits, findings)) return;
-  const mayChangeSet = sets === undefined && run.faults.some(({ answers }) => answers !== undefined);
-  const identities = weights.flatMap((weight, ordinal) => (weight > 0 && run.all.identities?.[ordinal]) || []);
-  const reported = reportedSet(blocks, identities, positive.length);
-  const overdue = tenures
-    ? overdueSeatDuties(tenures, blocks, times)
-    : overdueDuties(blocks, times, reported)
-        .filter(
-          ({ validator }) => !hasLeftByDesign(validator, blocks, mayChangeSet) && !exempt.names.includes(validator),
-        )
-        .concat(unnamedAbsentees(blocks, positive.length));
-  const absent = overdue.filter(({ isSecondary, chance }) => !(isSecondary && chance > suspicionLevel));
-  const minMs = Math.max(minSilenceMs, limits.recoverMs ?? 0);
-  const proved = absent.filter((duty) => duty.chance < significanceLevel && durationOf(duty) >= minMs);
-  const isNoneAbsent = validatorsOf(absent).length <= exempt.unnamed;
-  const unseen = sets ? undefined : describeUnseenMembers(blocks, positive.length, exempt);
-  if (isNoneAbsent && unseen !== undefined) {
-    const fix = reported.length > 0 ? "measure longer" : "set chain.validator to the name that a member has in blocks";
-    findings.notChecked.participation = `${unseen}; ${fix}`;
-  } else if (isNoneAbsent) {
-    findings.held.participation =
-      sets && tenures
-        ? describeSeats(run, sets, tenures, times.faultsEndMs, findings)
-        : describeEvidence(blocks, absent, hasFaults);
-  } else if (mayChangeSet && !showsValidatorSet(blocks)) {
-    findings.notChecked.participation = `${describe(run, absent)}, but a request may have changed the validator set, which the blocks do not show`;
-  } else if (validatorsOf(proved).length > exempt.unnamed && whyWaitIsInconclusive(run) === undefined) {
-    reportSilence(run, proved, limits, findings);
-  } else {
-    const text = `${describe(run, absent)}; that is too little to show whether it takes part.`;
-    findings.unknown.push({ text, fix: fixes.turn, property: "participation" });
-  }
-}
-
-/** Without the validator set, a member that is in no block may be silent, have had no turn, or not be a validator. */
-function describeUnseenMembers(
-  blocks: readonly SignedBlock[],
-  votingMembers: number,
-  exempt: ExpectedValidators["exempt"],
-): string | undefined {
-  if (showsValidatorSet(blocks)) return undefined;
-  const active = [...activeValidators(blocks)].filter((validator) => !exempt.names.includes(validator)).length;
-  const expected = votingMembers - exempt.names.length - exempt.unnamed;
-  return active < expected ? `the blocks name only ${active} of ${expected} members` : undefined;
-}
-
-const validatorsOf = (duties: readonly OverdueDuty[]): string[] => [
-  ...new Set(duties.map(({ validator }) => validator)),
-];
-const durationOf = ({ missed }: OverdueDuty): number => (missed.at(-1)?.atMs ?? 0) - (missed[0]?.atMs ?? 0);
-
-function describe(run: ChainRun, duties: readonly OverdueDuty[]): string {
-  const [{ duty, missed, streaks }] = duties as [OverdueDuty];
-  const names = validatorsOf(duties.filter((one) => one.duty === duty)).map((one) => validatorName(run, one));
-  const subject = `${names.length === 1 ? "validator" : "validators"} ${formatNames(names)}`;
-  if (streaks !== undefined)
-    return `${subject} missed ${plural(missed.length, "block")} in ${plural(streaks, "streak")} without a fault`;
-  if (missed.length === 0) return `${subject} had no block to ${duty} after the last fault`;
-  return `${subject} did not ${duty} any of the last ${plural(missed.length, "block")}`;
-}
+import { formatNames, plural } from "../../../analysis/report/format.ts";
+import { type PropertyFinding, reportOutcomes } from "../../shared/liveness/findings.ts";
+import { limits, never } from "../../shared/liveness/limits.ts";
+import type { Judged } from "../../shared/liveness/subject.ts";
+import { appearances, exemptValidators, type SignedBlock } from "../signed-blocks.ts";
+import { type Duty, dutyOutcomes } from "../subjects/duties.ts";
+import { type Seating, seatingOf, unnamedPrefix } from "../subjects/seats.ts";
+import { setHistoryOf } from "../validator-sets.ts";
+import { addFinding, type ChainFindings, type ChainRun, formatRunTime, validatorName } from "./run.ts";
+import { describeSeats, judgeJailings, tenuresOf } from "./set-changes.ts";
 
 const unseatedTexts = {
-  jailed: "it is still jailed",
-  pending: "it has enough stake for a seat, but has none",
-  outranked: "these are the blocks in which it had a seat",
+  jailed: "is still jailed",
+  pending: "has enough stake for a seat, but has none",
+  outranked: "was silent while it had a seat",
 };
 
-function reportSilence(run: ChainRun, duties: readonly OverdueDuty[], limits: RecoveryLimits, findings: ChainFindings) {
-  const [first] = duties as [OverdueDuty];
-  const cause = describe(run, duties);
-  const reason = setHistoryOf(run.all)?.changes.at(-1)?.unseated.get(first.validator);
-  const fromMs = first.missed[0]?.atMs ?? run.measureFromMs;
-  if (limits.wasShortOfCpu(fromMs, run.all.endMs)) {
-    findings.unknown.push(unknownForCpu("participation", cause));
-    return;
-  }
-  findings.violations.push({
-    kind: "silent-validator",
-    cause,
-    text: `${cause}, in ${formatTenths(durationOf(first))}${reason === undefined ? "" : `; ${unseatedTexts[reason]}`}`,
-    atMs: Math.round((first.last?.atMs ?? fromMs) - run.measureFromMs),
-    proof: {
-      caption: "Silent validators",
-      heads: ["validator", "did not", "last did at height:", "time:", "blocks since:"],
-      rows: duties.map(({ validator, duty, last, missed }) => [
-        validatorName(run, validator),
-        duty,
-        last === undefined ? "never" : String(last.height),
-        last === undefined ? "–" : formatRunTime(run, last.atMs),
-        String(missed.length),
-      ]),
-    },
-  });
+/** Checks that every validator signs and proposes at the end of the run. */
+export function judgeParticipation(run: ChainRun, findings: ChainFindings): void {
+  addFinding(findings, "participation", findingOf(run, findings));
 }
 
-function describeEvidence(blocks: readonly SignedBlock[], absent: readonly OverdueDuty[], hasFaults: boolean): string {
-  const signers = appearances(blocks, (block) => block.signers);
-  const active = signers.size > 0 ? signers : appearances(blocks, proposerIn);
-  const present = [...active.keys()].filter(
-    (name) => departureOf(name, blocks) === undefined && absent.every(({ validator }) => validator !== name),
-  );
-  const others = active.size - present.length;
+function findingOf(run: ChainRun, findings: ChainFindings): PropertyFinding {
+  const {
+    all,
+    lastChecks: [check],
+  } = run;
+  const sets = setHistoryOf(all);
+  // The sets of the last blocks may still have been on their way when the run ended.
+  if (sets !== undefined && sets.height < check.finals.at(never) - limits.repeats) {
+    const text = `the validator set could not be read after height ${sets.height} (${all.validatorSets?.problem}).`;
+    return { unknown: { text, fix: "Let the members keep the state of recent heights." } };
+  }
+  const seating = seatingOf(check);
+  const outcomes = dutyOutcomes(seating, check);
+  const judged = new Set(outcomes.map(({ subject }) => subject.validator));
+  const tenures = sets ? tenuresOf(judged, seating.blocks, sets) : [];
+  const finding = judgeJailings(run, tenures) ?? reportSilence(run, seating, outcomes);
+  // Without one growing chain, a validator has no blocks to take part in.
+  if (finding?.violation === undefined && findings.held.recovery === undefined)
+    return { notChecked: `the ${run.terms.chain} was not shown to work at the end` };
+  if (finding !== undefined) return finding;
+  if (outcomes.length === 0) {
+    const hasProposer = seating.blocks.some(({ proposer }) => proposer !== undefined);
+    return {
+      notChecked: hasProposer
+        ? "the proposer does not rotate, and the blocks name no signers"
+        : "the blocks of the run name no proposer or signers",
+    };
+  }
+  const { validators, unseen } = seating;
+  if (unseen > exemptValidators(check.spec.endpoints).unnamed) {
+    const fix = "set chain.validator to the name that a member has in blocks, or state their `weights`";
+    return { notChecked: `the blocks name only ${validators.size} of ${validators.size + unseen} members; ${fix}` };
+  }
+  const { faultsToMs } = check.timeline;
+  if (sets !== undefined) return { held: describeSeats(run, sets, tenures, faultsToMs, findings) };
+  const seated = [...judged].filter((name) => validators.get(name) === "seated");
+  const allDid = (duty: Duty["duty"]) =>
+    seated.every((name) =>
+      outcomes.some(({ subject }) => subject.validator === name && subject.duty === duty && !subject.mayBeIdle),
+    );
+  const verb = allDid("sign") ? "signed" : allDid("propose") ? "proposed" : "took part";
+  const others = validators.size - seated.length;
   const rest = others === 0 ? "" : `; ${plural(others, "other")} left the set or are not judged`;
-  const when = hasFaults ? "after the last fault" : "at the end of the load";
-  return `${plural(present.length, "validator")} ${signers.size > 0 ? "signed" : "proposed"} ${when}${rest}`;
+  const when = faultsToMs > -never ? "after the last fault" : "at the end of the load";
+  return { held: `${plural(seated.length, "validator")} ${verb} ${when}${rest}` };
+}
+
+function reportSilence(
+  run: ChainRun,
+  { blocks }: Seating,
+  outcomes: readonly Judged<Duty>[],
+): PropertyFinding | undefined {
+  const { all, spec, surroundings, lastChecks } = run;
+  const silent = outcomes.flatMap(({ state, subject }) => (state === "violated" ? subject : []));
+  const [first] = silent;
+  const names = [
+    ...new Set(silent.filter(({ duty }) => duty === first?.duty).map(({ validator }) => validatorName(run, validator))),
+  ];
+  const reason = setHistoryOf(all)
+    ?.changes.at(-1)
+    ?.unseated.get(first?.validator ?? "");
+  const failure =
+    reason !== undefined && names.length === 1 ? unseatedTexts[reason] : `did not ${first?.duty} enough blocks`;
+  const cause = `${names.length === 1 ? "validator" : "validators"} ${formatNames(names)} ${failure}`;
+  const showsSet = all.validatorSets !== undefined || blocks.some(({ validators }) => validators !== undefined);
+  if (first !== undefined && !showsSet) {
+    if (all.identityProblem !== undefined && silent.every(({ validator }) => validator.startsWith(unnamedPrefix))) {
+      const text = `the blocks name fewer validators than the network has members, and chain.validator failed at ${all.identityProblem}.`;
+      return { unknown: { text, fix: "Correct chain.validator, or give a member that is no validator the weight 0." } };
+    }
+    if (spec.faults.some(({ kind }) => kind === "request")) {
+      const text = `${cause}, but a request may have changed the validator set, which the blocks do not show.`;
+      return { unknown: { text, fix: "Add `validators` to chain.block, or `removes` to the request." } };
+    }
+  }
+  const rows = silent.map(({ validator, duty }) => {
+    const index = blocks.findLastIndex((one) => (duty === "sign" ? one.signers : [one.proposer]).includes(validator));
+    const last = blocks[index];
+    const when = last === undefined ? ["never", "–"] : [String(last.height), formatRunTime(run, last.atMs)];
+    return [validatorName(run, validator), duty, ...when, String(blocks.length - 1 - index)];
+  });
+  const heads = ["validator", "did not", "last did at height:", "time:", "blocks since:"];
+  const proof = { caption: "Silent validators", heads, rows };
+  return reportOutcomes(surroundings, lastChecks[0].timeline, outcomes, { kind: "silent-validator", cause, proof });
 }
 
 /** Checks that no block has evidence of double signing against a validator without a twin. */
-export function judgeEquivocation(
-  run: ChainRun,
-  blocks: readonly SignedBlock[],
-  { exempt }: ExpectedValidators,
-  findings: ChainFindings,
-): void {
+export function judgeEquivocation(run: ChainRun, blocks: readonly SignedBlock[], findings: ChainFindings): void {
+  const exempt = exemptValidators(run.surroundings.spec.endpoints, run.all.identities);
   const accused = appearances(blocks, (block) => block.accused);
   const honest = [...accused].filter(([validator]) => !exempt.names.includes(validator));
   const first = blocks[honest[0]?.[1][0] ?? -1];

@@ -3,8 +3,8 @@ import { type LinkSet, linksOf } from "../../../schema/links/link-set.ts";
 import { withoutGroupPods } from "../../../schema/network/groups.ts";
 import { isQuorum } from "../../../schema/network/quorum-share.ts";
 import { type Endpoint, endOfFault, type FaultEvidence, startOfFault } from "../../../schema/run/spec.ts";
+import { never } from "../../shared/liveness/limits.ts";
 import type { ChainRun } from "./run.ts";
-import { never } from "./settle-period.ts";
 
 /** A period in which a fault affected one pod or some links. */
 interface Disruption {

@@ -1,12 +1,14 @@
 import type { Violation } from "../../../analysis/checkers/judgement.ts";
 import { formatCount, formatNames, plural, upperFirst } from "../../../analysis/report/format.ts";
 import { faultTraits } from "../../../schema/faults/faults.ts";
+import { never } from "../../shared/liveness/limits.ts";
 import { podNameOf } from "../../shared/pod-names.ts";
 import { PeakHeight } from "../heights.ts";
+import { shortHash } from "../terms.ts";
 import type { MemberProgress } from "./catch-up.ts";
-import { type FinalBlocks, shortHash } from "./final-blocks.ts";
+import type { FinalBlocks } from "./final-blocks.ts";
 import { type ChainFindings, type ChainRun, fixes, formatPodCount, formatRunTime, lastErrorClause } from "./run.ts";
-import { hasWaitedInFull, never, whyWaitIsInconclusive } from "./settle-period.ts";
+import { hasWaitedInFull, whyWaitIsInconclusive } from "./settle-period.ts";
 
 const maxRows = 10;
 
@@ -159,7 +161,7 @@ function describeRevertedFinality(run: ChainRun): string | undefined {
   const { settings, all, timelines } = run;
   if (settings.depth > 0 || settings.isLog) return undefined;
   // The wait ends early only at the peak. A final height that steps back and forth may have fallen in the last poll.
-  if (all.lags !== undefined && !all.isInterrupted && !hasWaitedInFull(run, all)) return undefined;
+  if ((all.lastCheck ?? all.lags) !== undefined && !all.isInterrupted && !hasWaitedInFull(run, all)) return undefined;
   // `run.finals` includes the other workers, which may have watched the chain for longer than the timelines cover.
   const peak = new PeakHeight([all.chain_heads], "final").at(never);
   const last = Math.max(...timelines.map((timeline) => timeline.at().final));

@@ -5,8 +5,11 @@ import { withoutGroupPods } from "../../../schema/network/groups.ts";
 import type { TextTable } from "../../../schema/results/summary.ts";
 import type { ExecutedUpgrade } from "../../../schema/results/upgrades.ts";
 import type { Endpoint, RunSpec } from "../../../schema/run/spec.ts";
+import type { PropertyFinding, Surroundings } from "../../shared/liveness/findings.ts";
 import type { HeightTimeline, PeakHeight } from "../heights.ts";
 import type { ChainObservations } from "../read-observations.ts";
+import { nameOfValidator } from "../signed-blocks.ts";
+import type { ChainContext } from "../subjects/context.ts";
 import type { ChainProperty, ChainTerms } from "../terms.ts";
 
 /**
@@ -21,6 +24,9 @@ export interface ChainRun extends Pick<AnalyzedRun, "spec" | "faults" | "measure
   readonly workers: readonly ChainObservations[];
   /** The observations of the first worker, which watches all members. */
   readonly all: ChainObservations;
+  /** What each worker knew at its last check of the recovery. */
+  readonly lastChecks: readonly [ChainContext, ...ChainContext[]];
+  readonly surroundings: Surroundings;
   /** The greatest head and final height over time. */
   readonly heads: PeakHeight;
   readonly finals: PeakHeight;
@@ -53,19 +59,16 @@ export const emptyFindings = (): ChainFindings => ({
   tables: [],
 });
 
-export interface RecoveryLimits {
-  /** The experiment's time limit for the first final block after the last fault, in milliseconds. */
-  readonly recoverMs: number | undefined;
-  wasShortOfCpu(fromMs: number, toMs: number): boolean;
+export function addFinding(findings: ChainFindings, property: ChainProperty, finding: PropertyFinding): void {
+  const { held, notChecked, violation, unknown } = finding;
+  if (held !== undefined) findings.held[property] = held;
+  if (notChecked !== undefined) findings.notChecked[property] = notChecked;
+  if (violation !== undefined) findings.violations.push(violation);
+  if (unknown !== undefined) findings.unknown.push({ ...unknown, property });
 }
 
-/** Returns the finding for damage that a CPU shortage may have caused. */
-export const unknownForCpu = (property: ChainProperty, damage: string): ChainFindings["unknown"][number] => ({
-  text: `${damage}, but CPU was short.`,
-  fix: fixes.again,
-  property,
-  machine: true,
-});
+export const validatorName = ({ spec, all }: ChainRun, validator: string): string =>
+  nameOfValidator(validator, spec.endpoints, all.identities);
 
 /** Suggested fixes for a run that could not be evaluated. */
 export const fixes = {
@@ -76,15 +79,11 @@ export const fixes = {
   slow: "If finality takes longer than the wait, increase network.chain.settle.",
   reverted:
     "If members finalize their blocks again after a restart, increase network.chain.settle; otherwise read their logs.",
-  halt: "Increase network.chain.settle or measure longer, so that a halt can be distinguished from a slow block. If the load cannot make the chain grow, add recovery to `waive`.",
   twin: "Start the partition earlier, or start the twin late, shortly before it: a twin can stall while it is connected to its member.",
   separate:
     "Add a partition with `links: twins` that lasts long enough for several blocks to become final. Put every group on a side, or set its `relays: false`.",
   unique: "Make each transaction unique, for example with {value}.",
   settle: "If the member only needs more time, increase network.chain.settle; otherwise read its log.",
-  turn: "Let the faults end earlier or increase network.chain.settle, so that every validator gets its turns. Otherwise, add participation to `waive`.",
-  backlog:
-    "If the chain only needs more time, increase network.chain.settle or lower the rate; otherwise read the members' logs.",
   lost: "State how many may be lost with an objective such as {metric: lost_transactions, max: 0}, or add inclusion to `waive`.",
   bodies:
     "Read that block from both. If some keep only headers, do not compare them, or remove `transactions` from their request.",

@@ -3,24 +3,38 @@
 import { formatNames, plural } from "../../../analysis/report/format.ts";
 import { withoutGroupPods } from "../../../schema/network/groups.ts";
 import { isTwinCopy } from "../../../schema/network/validators.ts";
-import { startOfFault } from "../../../schema/run/spec.ts";
-import type { SignedBlock } from "../duties.ts";
-import type { Tenure } from "../seats.ts";
+import { type PropertyFinding, reportDamage } from "../../shared/liveness/findings.ts";
+import type { SignedBlock } from "../signed-blocks.ts";
+import type { SeatedBlock } from "../subjects/seats.ts";
 import { type SetHistory, setAt } from "../validator-sets.ts";
-import { type ChainFindings, type ChainRun, type RecoveryLimits, unknownForCpu } from "./run.ts";
-import { validatorName } from "./signed-blocks.ts";
+import { type ChainFindings, type ChainRun, validatorName } from "./run.ts";
 
-/** Reports the first validator that was jailed without a cause. Returns true if there is one. */
-export function judgeJailings(
-  run: ChainRun,
-  tenures: readonly Tenure[],
-  limits: RecoveryLimits,
-  findings: ChainFindings,
-): boolean {
+/** The part that one validator had in a run. */
+interface Tenure {
+  readonly validator: string;
+  /** The blocks that must have its signature. */
+  readonly due: readonly SignedBlock[];
+  /** The blocks at which it was jailed. */
+  readonly jailings: readonly SignedBlock[];
+}
+
+export function tenuresOf(validators: Iterable<string>, blocks: readonly SeatedBlock[], sets: SetHistory): Tenure[] {
+  return [...validators].map((validator) => {
+    const isJailedAt = (height: number): boolean => setAt(sets, height)?.unseated.get(validator) === "jailed";
+    return {
+      validator,
+      due: blocks.filter(({ seats }) => seats.has(validator)),
+      jailings: blocks.filter(({ height }) => isJailedAt(height) && !isJailedAt(height - 1)),
+    };
+  });
+}
+
+/** Reports the first validator that was jailed without a cause. */
+export function judgeJailings(run: ChainRun, tenures: readonly Tenure[]): PropertyFinding | undefined {
   // An upgrade before the load restarts members too.
   const firstFaultMs = run.spec.upgradesBeforeLoad?.length
     ? Number.NEGATIVE_INFINITY
-    : Math.min(...run.faults.flatMap((fault) => startOfFault(fault) ?? []));
+    : run.lastChecks[0].timeline.faultsFromMs;
   for (const { validator, due, jailings } of tenures) {
     const [jailing] = jailings;
     if (jailing === undefined) continue;
@@ -30,18 +44,12 @@ export function judgeJailings(
     const reason = hasMissed ? "without a fault" : "although it had missed no block of the run";
     const cause = `validator ${validatorName(run, validator)} was jailed ${reason}`;
     const atMs = Math.round(jailing.atMs - run.measureFromMs);
-    if (hasMissed && limits.wasShortOfCpu(due[0]?.atMs ?? jailing.atMs, jailing.atMs))
-      findings.unknown.push(unknownForCpu("participation", cause));
-    else
-      findings.violations.push({
-        kind: "silent-validator",
-        cause,
-        text: `${cause}, at height ${jailing.height}`,
-        atMs,
-      });
-    return true;
+    const violation = { kind: "silent-validator", cause, text: `${cause}, at height ${jailing.height}`, atMs };
+    return hasMissed
+      ? reportDamage(run.surroundings, violation, due[0]?.atMs ?? jailing.atMs, jailing.atMs)
+      : { violation };
   }
-  return false;
+  return undefined;
 }
 
 /** Returns the evidence that the validators took part, and adds what the run could not show to the blind spots. */

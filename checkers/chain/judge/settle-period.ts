@@ -1,10 +1,9 @@
 import { hasAffectedLinks } from "../../../schema/links/link-set.ts";
 import { isGroupPod } from "../../../schema/network/groups.ts";
 import type { Endpoint, FaultEvidence } from "../../../schema/run/spec.ts";
+import { never } from "../../shared/liveness/limits.ts";
 import type { ChainObservations } from "../read-observations.ts";
 import type { ChainRun } from "./run.ts";
-
-export const never = Number.POSITIVE_INFINITY;
 
 /**
  * Returns the times at which the faults stopped affecting a pod, or any pod if `endpoint` is omitted. The time is
@@ -29,9 +28,10 @@ export function faultReleaseTimes(faults: readonly FaultEvidence[], endpoint?: E
  * Returns why the settle period (the wait that follows the load) is inconclusive: the run was stopped, or a fault
  * lasted far into it.
  */
-export function whyWaitIsInconclusive({ all, settings, faults }: ChainRun, endpoint?: Endpoint): string | undefined {
+export function whyWaitIsInconclusive({ all, settings, lastChecks }: ChainRun): string | undefined {
   if (all.isInterrupted) return "the run was stopped early";
-  const isHeldBack = faultReleaseTimes(faults, endpoint).some((atMs) => atMs > all.waitFromMs + settings.settleMs / 2);
+  const isHeldBack =
+    lastChecks[0].timeline.faultsToMs > Math.max(all.endMs, all.waitFromMs + settings.settleMs) - settings.settleMs / 2;
   return isHeldBack ? "a fault had not ended" : undefined;
 }
 

@@ -1,8 +1,9 @@
 import { FloatList } from "../../../analysis/metrics/numbers.ts";
+import { never } from "../../shared/liveness/limits.ts";
 import type { ChainObservations } from "../read-observations.ts";
 import type { FinalBlocks } from "./final-blocks.ts";
 import type { ChainRun } from "./run.ts";
-import { hasWaitedInFull, never, settleMidpointMs, whyWaitIsInconclusive } from "./settle-period.ts";
+import { hasWaitedInFull, settleMidpointMs, whyWaitIsInconclusive } from "./settle-period.ts";
 
 /** The maximum time by which another worker may have seen a block earlier than this one. */
 const workerSkewMs = 5_000;
@@ -12,10 +13,7 @@ export interface OutstandingTransaction {
   readonly id: string;
   readonly operation: string;
   readonly member: number;
-  readonly account: string | undefined;
   readonly dueMs: number;
-  /** True if the transaction is in a block that is not final yet. */
-  readonly isIncluded: boolean;
   /** The height of a replaced block that contained the transaction. */
   readonly replacedAt: number | undefined;
   /**
@@ -25,18 +23,6 @@ export interface OutstandingTransaction {
    */
   readonly state: "failed" | "lost" | "idle" | "undecided" | "repeated";
 }
-
-/** Returns the parts of the load that a transaction belongs to. A defect can shut out any one of them. */
-export const sourcesOf = ({
-  operation,
-  member,
-  account,
-}: Pick<OutstandingTransaction, "operation" | "member" | "account">) => [
-  "all",
-  `operation:${operation}`,
-  `member:${member}`,
-  ...(account === undefined ? [] : [`account:${account}`]),
-];
 
 /** A transaction in a final block that was later replaced or lost. */
 export interface ReversedTransaction {
@@ -57,7 +43,6 @@ interface TransactionBlocks {
 
 /** Looks up the transactions of all workers in the final chain. */
 export class TransactionLookup {
-  sent = 0;
   acknowledged = 0;
   /** The number of operations whose transaction is in the final chain. */
   final = 0;
@@ -65,12 +50,6 @@ export class TransactionLookup {
   isAnyIncluded = false;
   /** The ID of one acknowledged transaction, for use in messages. */
   example: string | undefined;
-  /** The times at which the acknowledged transactions that are in a block were due. */
-  readonly includedDueMs = new FloatList();
-  /** The time at which the last transaction that is in a block was due, for each of {@link sourcesOf}. */
-  readonly lastIncludedDueMs = new Map<string, number>();
-  /** The last time at which a transaction became final. */
-  lastFinalMs = -never;
   readonly outstanding: OutstandingTransaction[] = [];
   readonly duplicates: { readonly id: string; readonly heights: readonly number[]; readonly atMs: number }[] = [];
   readonly reversals: ReversedTransaction[] = [];
@@ -116,6 +95,7 @@ export class TransactionLookup {
    */
   #lookUp(worker: ChainObservations): void {
     const { finals, heads, measureFromMs } = this.#run;
+    const { loadToMs } = this.#run.lastChecks[0].timeline;
     const { rows, data, texts } = worker.chain_transactions;
     const seenAtMs = firstReadTimes(worker);
     const blocksById = this.#blocksByTransaction(worker);
@@ -123,7 +103,6 @@ export class TransactionLookup {
     const decidedAfterMs = this.#lastUnreadMs(worker, seenAtMs);
     const used = new Int32Array(texts.id.length);
     const acknowledgements = new Int32Array(texts.id.length);
-    this.sent += rows;
     for (const acknowledged of [1, 0]) {
       for (let row = 0; row < rows; row += 1) {
         if (data.acknowledged[row] !== acknowledged) continue;
@@ -133,6 +112,8 @@ export class TransactionLookup {
         const dueMs = (data.intended_us[row] ?? 0) / 1000;
         const { final = [], isIncluded = false, replacedAt } = blocksById.get(id) ?? {};
         const height = final[used[code] ?? 0];
+        if (height !== undefined) used[code] = (used[code] ?? 0) + 1;
+        if (dueMs >= loadToMs) continue; // The recovery phase is outside all metrics.
         this.acknowledged += acknowledged;
         acknowledgements[code] = (acknowledgements[code] ?? 0) + acknowledged;
         if (acknowledged === 1) this.example ??= id;
@@ -143,13 +124,8 @@ export class TransactionLookup {
           return isIncluded || dueMs <= decidedAfterMs ? "undecided" : "lost";
         };
         const state = height === undefined ? stateOf() : undefined;
-        const origin = { operation, member: data.member[row] ?? -1, account: texts.account?.[data.account[row] ?? -1] };
-        if (height !== undefined || isIncluded) this.#recordIncluded(sourcesOf(origin), dueMs, acknowledged === 1);
-        if (state === undefined) {
-          used[code] = (used[code] ?? 0) + 1;
-          this.final += 1;
-          this.lastFinalMs = Math.max(this.lastFinalMs, finals.reachedAtMs(height ?? 0));
-        } else this.outstanding.push({ ...origin, id, dueMs, isIncluded, replacedAt, state });
+        if (state === undefined) this.final += 1;
+        else this.outstanding.push({ id, operation, member: data.member[row] ?? -1, dueMs, replacedAt, state });
         if (dueMs < measureFromMs || state === "idle") continue;
         const finalMs = height === undefined ? never : finals.reachedAtMs(height);
         const includedMs = Math.min(finalMs, seenAtMs.get(this.#chain.get(height ?? -1) ?? "") ?? never);
@@ -166,12 +142,6 @@ export class TransactionLookup {
       const extra = heights[used[code] ?? 0];
       if (extra !== undefined) this.duplicates.push({ id, heights, atMs: finals.reachedAtMs(extra) });
     });
-  }
-
-  #recordIncluded(sources: readonly string[], dueMs: number, isAcknowledged: boolean): void {
-    if (isAcknowledged) this.includedDueMs.push(dueMs);
-    for (const source of sources)
-      this.lastIncludedDueMs.set(source, Math.max(dueMs, this.lastIncludedDueMs.get(source) ?? dueMs));
   }
 
   #recordLatency(name: string, ms: number): void {
@@ -218,7 +188,9 @@ export class TransactionLookup {
     const { finals, startHeight } = run;
     const { data, texts } = worker.chain_heads;
     const states = new Map(Array.from(data.member, (member, row) => [member, texts.state[data.state[row] ?? -1]]));
-    const isWaitNeeded = !run.settings.isLog && !hasWaitedInFull(run, worker);
+    // Unless an objective counts them, the recorder does not wait for the transactions that a fault has lost.
+    const skipsWait = run.settings.isLog || (worker.lastCheck !== undefined && !run.settings.needsAllTransactions);
+    const isWaitNeeded = !skipsWait && !hasWaitedInFull(run, worker);
     if (![...states.values()].includes("ok") || whyWaitIsInconclusive(run) || isWaitNeeded) return never;
     const unreadAtMs = run.heads.reachedAtMs(worker.unreadHeight ?? never);
     if (unreadAtMs <= settleMidpointMs(worker)) return unreadAtMs;

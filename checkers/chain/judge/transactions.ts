@@ -1,10 +1,10 @@
 import { nearestRank } from "../../../analysis/metrics/numbers.ts";
 import { formatCount, plural, upperFirst } from "../../../analysis/report/format.ts";
 import { quantiles } from "../../../schema/objectives/sample-requirements.ts";
+import { never } from "../../shared/liveness/limits.ts";
 import { podNameOf } from "../../shared/pod-names.ts";
-import { faultEndTimesOf } from "./recovery.ts";
+import { needsAllTransactions } from "../settings.ts";
 import { type ChainFindings, type ChainRun, fixes, formatRunTime } from "./run.ts";
-import { never } from "./settle-period.ts";
 import type { OutstandingTransaction, TransactionLookup } from "./transaction-lookup.ts";
 
 const maxExamples = 10;
@@ -66,8 +66,7 @@ function judgeInclusion(
     if (settings.isLog) findings.metrics.lost_entries = lost.length;
   }
   const isGuaranteed = settings.isLog || objectives.some(({ metric }) => metric === "lost_transactions");
-  const needsAll =
-    isGuaranteed || objectives.some(({ metric }) => /_transactions$|\.(finality|inclusion)\./.test(metric));
+  const needsAll = isGuaranteed || needsAllTransactions(objectives);
   const all = formatTransactionCount(run, acknowledged, "acknowledged ");
   if (undecided.length > 0) {
     const text = `${formatTransactionCount(run, undecided.length, "acknowledged ")} may or may not be in ${terms.finalChain}, because their ${terms.blocks} could not be read or were not yet final when the wait ended.`;
@@ -85,8 +84,7 @@ function judgeInclusion(
       return;
     }
     findings.tables.push(proof);
-    const { hasFaults, readyMs } = faultEndTimesOf(run);
-    const unexplained = lost.filter(({ dueMs }) => !hasFaults || dueMs > readyMs).length;
+    const unexplained = lost.filter(({ dueMs }) => dueMs > run.lastChecks[0].timeline.faultsToMs).length;
     const text = `${cause}, and no fault explains ${unexplained === lost.length ? "that" : `${formatCount(unexplained)} of them`}.`;
     if (unexplained > 0) findings.unknown.push({ text, fix: fixes.lost, property: "inclusion" });
     findings.notChecked.inclusion = `${cause} before the last fault ended, which counts only with an objective on lost_transactions`;

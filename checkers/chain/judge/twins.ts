@@ -6,10 +6,10 @@ import { linksOf } from "../../../schema/links/link-set.ts";
 import { isGroupPod, withoutGroupPods } from "../../../schema/network/groups.ts";
 import { type Endpoint, type FaultEvidence, twinShare } from "../../../schema/run/spec.ts";
 import { normalizeHex } from "../../../workloads/core/hex.ts";
+import { never } from "../../shared/liveness/limits.ts";
 import { HeightTimeline } from "../heights.ts";
 import { type FinalBlocks, heightsOfBlocks } from "./final-blocks.ts";
 import { type ChainFindings, type ChainRun, fixes, formatRunTime } from "./run.ts";
-import { never } from "./settle-period.ts";
 
 /** A twin's copy counts as following the chain if it is no more than this far behind the honest members. */
 const lagToleranceMs = 3_000;

@@ -2,10 +2,8 @@ import { comparedPods, podsWithChain } from "../../../schema/network/groups.ts";
 import { honestMembers, isExempt } from "../../../schema/network/validators.ts";
 import { sleepUntil } from "../../../workloads/core/clock.ts";
 import type { DriverWorker } from "../../../workloads/core/recorder.ts";
-import type { HeightStep } from "../heights.ts";
-import { pollIntervalMs, rejoinGraceMs } from "../poll-timing.ts";
+import { pollIntervalMs } from "../poll-timing.ts";
 import { BlockIndex } from "./block-index.ts";
-import { LagWatch } from "./lag-watch.ts";
 import { noBlock } from "./member-blocks.ts";
 import { MemberWatch, type WatchContext } from "./member-watch.ts";
 import type { ChainLog } from "./observation-log.ts";
@@ -35,19 +33,15 @@ export class NetworkWatch {
   readonly intervalUs: number;
   /** The highest final height when monitoring started, or null until a member has reported a height. */
   startHeight: number | null = null;
-  /** The highest final height that any member has reported, and the time at which it last increased. */
+  /** The highest final height that any member has reported. */
   peak = -1;
-  progressAtUs = 0;
-  /** The increases of the greatest head and of that final height. */
-  readonly steps: Readonly<Record<"head" | "final", HeightStep[]>> = { head: [], final: [] };
-  readonly lags: LagWatch;
   readonly #context: WatchContext;
   readonly #validators: ValidatorWatch | undefined;
   readonly #polling: Promise<unknown>;
   #isEnded = false;
 
   constructor(
-    { spec, index, over, startUs = 0 }: Pick<DriverWorker, "spec" | "index" | "over" | "startUs">,
+    { spec, index, over }: Pick<DriverWorker, "spec" | "index" | "over">,
     context: WatchContext & { readonly log: ChainLog },
     isLog: boolean,
     validators: ValidatorWatch | undefined,
@@ -65,13 +59,6 @@ export class NetworkWatch {
       .map((endpoint) => new MemberWatch(endpoint, twinContext));
     this.watched = [...this.members, ...twins].sort((one, other) => one.endpoint.ordinal - other.endpoint.ordinal);
     this.intervalUs = pollIntervalMs(podsWithChain(spec.endpoints).length) * 1000;
-    this.lags = new LagWatch({
-      startMs: startUs / 1000,
-      lastsMs: spec.phases.warmupMs + spec.phases.measureMs,
-      pods: podsWithChain(spec.endpoints).length,
-      // With depth-based finality, the final height is derived from the head.
-      kinds: context.depth > 0 ? ["head"] : ["head", "final"],
-    });
     this.#context = context;
     this.#validators = validators;
     this.#polling = Promise.all(this.watched.map((member, memberIndex) => this.#pollLoop(member, memberIndex, over)));
@@ -118,16 +105,8 @@ export class NetworkWatch {
       if (member.state === "ok") await this.#validators?.identify(member.endpoint);
       if (member.state === "ok" && !isExempt(member.endpoint))
         void this.#validators?.sets?.follow(member.endpoint, member.final);
-      const highest = { head: this.highest("head"), final: this.highest("final") };
-      const atMs = clock.nowUs() / 1000;
-      if (highest.head > (this.steps.head.at(-1)?.height ?? -1)) this.steps.head.push({ atMs, height: highest.head });
-      if (!isExempt(member.endpoint)) this.lags.observe(member, highest, atMs);
       if (member.blocks === undefined) this.#startReading();
-      else if (!isExempt(member.endpoint) && member.final > this.peak) {
-        this.peak = member.final;
-        this.steps.final.push({ atMs, height: member.final });
-        if (clock.nowUs() >= member.stateSinceUs + rejoinGraceMs * 1000) this.progressAtUs = clock.nowUs();
-      }
+      else if (!isExempt(member.endpoint)) this.peak = Math.max(this.peak, member.final);
     }
   }
 

@@ -1,21 +1,19 @@
-import { log } from "../../../nodes/shared/log.ts";
-import { messageOf } from "../../../schema/errors.ts";
 import type { RunSpec } from "../../../schema/run/spec.ts";
 import { sleepUntil } from "../../../workloads/core/clock.ts";
 import type { BlockReader } from "../../../workloads/core/connector.ts";
-import type { BuiltInRecorder, DriverWorker } from "../../../workloads/core/recorder.ts";
-import { endOfFaults, faultPeriods } from "../../shared/fault-periods.ts";
-import { endOfStart } from "../../shared/operation-history.ts";
-import { findTrailingFinality } from "../finality-lag.ts";
+import type { BuiltInRecorder, DriverWorker, RecoveryMoment, RecoveryState } from "../../../workloads/core/recorder.ts";
+import { never } from "../../shared/liveness/limits.ts";
+import { faultTimesOf, type LoadTimes, loadTimesOf } from "../../shared/liveness/timeline.ts";
 import { finishLimitMs } from "../poll-timing.ts";
 import type { WatchSummary } from "../read-observations.ts";
-import { recurringHalts } from "../recurring-halts.ts";
+import { type SubjectTables, subjectTables } from "../subjects/context.ts";
 import { termsOf } from "../terms.ts";
 import { BlockIndex } from "./block-index.ts";
 import { rereadEntries } from "./log-reread.ts";
 import type { MemberWatch } from "./member-watch.ts";
 import { NetworkWatch } from "./network-watch.ts";
 import { type ChainLog, newChainLog } from "./observation-log.ts";
+import { checkChainRecovery } from "./recovery-check.ts";
 import { TransactionWatch } from "./transaction-watch.ts";
 import { ValidatorWatch } from "./validator-watch.ts";
 
@@ -24,7 +22,7 @@ const rereadBlockCount = 400;
 /** The maximum number of positions to read. It limits memory use if a log reports an implausibly large position. */
 const maxPositions = 1_000_000;
 
-type Worker = Pick<DriverWorker, "spec" | "index" | "clock" | "stop" | "over" | "startUs" | "status">;
+type Worker = Pick<DriverWorker, "spec" | "index" | "clock" | "stop" | "over" | "startUs">;
 type Settings = NonNullable<RunSpec["chain"]>;
 
 /** Watches the members from before the load until they have caught up and the worker's transactions are final. */
@@ -41,24 +39,19 @@ class ChainRecorder implements BuiltInRecorder {
   /** Only the first worker watches the validators. */
   readonly #validators: ValidatorWatch | undefined;
   readonly #readsEnded = new AbortController();
-  /** The scheduled times of the last operation and of the last failed transaction. */
-  #lastDueUs = 0;
-  #lastFailedUs = 0;
-  #waitFromUs = 0;
+  #waitFromUs: number | undefined;
   #waitUntilUs = Number.POSITIVE_INFINITY;
   #target = -1;
-  readonly #startMs: number;
-  readonly #loadEndMs: number;
-  #faultsEndMs = Number.NEGATIVE_INFINITY;
-  /** The heights that every member must reach before the settle period can end early. */
-  #goal: { readonly head: number; readonly final: number; readonly peak: number } | undefined;
+  readonly #load: LoadTimes;
+  #faultsToMs = -never;
+  #lastCheck: WatchSummary["lastCheck"];
+  #hasRecovered = false;
 
   constructor(worker: Worker, settings: Settings, reader: BlockReader) {
     const { spec, clock, over } = worker;
     this.#worker = worker;
     this.#settings = settings;
-    this.#startMs = (worker.startUs ?? 0) / 1000;
-    this.#loadEndMs = this.#startMs + spec.phases.warmupMs + spec.phases.measureMs;
+    this.#load = loadTimesOf(spec, (worker.startUs ?? 0) / 1000);
     this.#log = newChainLog(worker.index);
     this.#transactions = new TransactionWatch(this.#log, (2 * spec.timeoutMs + 10_000) * 1000);
     this.#validators = worker.index === 0 ? new ValidatorWatch(this.#log, reader) : undefined;
@@ -74,10 +67,7 @@ class ChainRecorder implements BuiltInRecorder {
   }
 
   completed: NonNullable<BuiltInRecorder["completed"]> = (operation) => {
-    this.#lastDueUs = Math.max(this.#lastDueUs, operation.intendedUs);
-    if (!this.#settings.operations.includes(operation.operation)) return;
-    this.#transactions.completed(operation);
-    if (!operation.outcome.ok) this.#lastFailedUs = Math.max(this.#lastFailedUs, operation.intendedUs);
+    if (this.#settings.operations.includes(operation.operation)) this.#transactions.completed(operation);
   };
 
   progress(): ReturnType<NonNullable<BuiltInRecorder["progress"]>> {
@@ -88,19 +78,35 @@ class ChainRecorder implements BuiltInRecorder {
     };
   }
 
+  checkRecovery({ nowMs, settledMs, faults, unreadyPods }: RecoveryMoment): RecoveryState {
+    const { spec, index } = this.#worker;
+    const { startHeight } = this.#network;
+    const { identities, sets } = this.#validators ?? {};
+    const timeline = { ...this.#load, ...faultTimesOf(faults, unreadyPods), nowMs, continuesLoad: true };
+    const rows = Object.fromEntries(subjectTables.map((name) => [name, this.#log[name].length]));
+    this.#beginWait();
+    this.#faultsToMs = timeline.faultsToMs;
+    this.#lastCheck = { atMs: nowMs, settledMs, rows, setHeight: sets?.height };
+    if (this.#hasDiverged()) return { pending: [], isOver: !this.#settings.allowsConflicts };
+    if (spec.recovery === undefined || startHeight === null || timeline.faultsToMs === never) return { pending: [] };
+    const tables = Object.fromEntries(subjectTables.map((name) => [name, this.#log[name].table])) as SubjectTables;
+    const observed = { ...tables, startHeight, identities, validatorSets: sets && { height: sets.height } };
+    const moment = { spec, chain: this.#settings, settings: spec.recovery, timeline, settledMs, observed };
+    const state = checkChainRecovery(moment, index === 0);
+    this.#hasRecovered = !state.isViolated && state.pending.length === 0 && !spec.recovery.waived.includes("recovery");
+    return state;
+  }
+
+  /** Waits without load until the members can be compared, and the measured transactions are final or count as lost. */
   async afterLoad(extraMs = 0): Promise<void> {
     const { clock, stop } = this.#worker;
     const network = this.#network;
-    if (this.#worker.index === 0) {
-      if (this.#worker.spec.faults.length > 0) await this.#readEndOfFaults();
-      network.lags.steadyFromMs = Math.max(this.#faultsEndMs, endOfStart(this.#startMs, this.#loadEndMs));
-    }
-    this.#waitFromUs = clock.nowUs();
-    this.#waitUntilUs = this.#waitFromUs + (this.#settings.settleMs + extraMs) * 1000;
-    // A replicated log may have been truncated, and must then grow back to its previous length.
-    this.#target = this.#settings.isLog ? Math.max(network.peak, network.highest("final")) : network.highest("final");
+    const waitFromUs = this.#beginWait();
+    const goal = { head: network.highest("head"), final: network.highest("final"), peak: network.peak };
+    // A backlog drains only now, so a chain that has recovered gets the whole time again.
+    this.#waitUntilUs = (this.#hasRecovered ? clock.nowUs() : waitFromUs) + (this.#settings.settleMs + extraMs) * 1000;
     do await sleepUntil(clock, clock.nowUs() + network.intervalUs, stop);
-    while (!stop.aborted && !this.#isWaitOver() && !this.#isSettled());
+    while (!stop.aborted && !this.#isWaitOver() && !this.#hasDiverged() && !this.#isSettled(goal));
   }
 
   async finish() {
@@ -129,7 +135,7 @@ class ChainRecorder implements BuiltInRecorder {
     const observations: WatchSummary = {
       startHeight: this.#network.startHeight,
       target: this.#target,
-      waitFromMs: this.#waitFromUs / 1000,
+      waitFromMs: (this.#waitFromUs ?? endUs) / 1000,
       endMs: endUs / 1000,
       isInterrupted: stop.aborted,
       ...(unreadEntries > 0 && { unreadEntries }),
@@ -140,15 +146,15 @@ class ChainRecorder implements BuiltInRecorder {
         members.flatMap(({ endpoint, blocks }) => (blocks?.problem ? [[endpoint.ordinal, blocks.problem]] : [])),
       ),
       rows: Object.fromEntries(tables.map(([name, rows]) => [name, rows.length])),
-      lastDueMs: this.#lastDueUs / 1000,
       unfinalized: [...new Set(members.flatMap(unfinalizedBlocks))],
       ...(unreadHeight !== undefined && { unreadHeight }),
       ...(this.#index.ambiguousHeight !== undefined && { ambiguousHeight: this.#index.ambiguousHeight }),
       ...(hole && { hole: { member: hole.member, from: hole.from, to: hole.to } }),
-      lags: this.#network.lags.summary(endUs / 1000),
+      lastCheck: this.#lastCheck,
       ...(vanished.length > 0 && { vanished }),
       ...(orphans && { orphans }),
       ...(hasPruned.length > 0 && !isLog && !this.#settings.isArchive && { pruningMembers: hasPruned }),
+      identityProblem: this.#validators?.identityProblems.values().next().value,
       identities: this.#validators?.identities ?? {},
       ...(this.#validators?.problem !== undefined && { validatorProblem: this.#validators.problem }),
       ...(sets && { validatorSets: { height: sets.height, problem: sets.problem } }),
@@ -158,14 +164,13 @@ class ChainRecorder implements BuiltInRecorder {
     return { observations, files: Object.fromEntries(files) };
   }
 
-  async #readEndOfFaults(): Promise<void> {
-    try {
-      const { faults, unreadyPods = [] } = await this.#worker.status();
-      this.#faultsEndMs = endOfFaults(faultPeriods(faults, unreadyPods));
-    } catch (error) {
-      log("warn", "the end of the faults is unknown, so the end of the load is assumed", { error: messageOf(error) });
-      this.#faultsEndMs = this.#loadEndMs;
-    }
+  /** Notes the end of the measured load at the first call, and returns its time. */
+  #beginWait(): number {
+    if (this.#waitFromUs !== undefined) return this.#waitFromUs;
+    // A replicated log may have been truncated, and must then grow back to its previous length.
+    this.#target = Math.max(this.#settings.isLog ? this.#network.peak : -1, this.#network.highest("final"));
+    this.#waitFromUs = this.#worker.clock.nowUs();
+    return this.#waitFromUs;
   }
 
   #isWaitOver(): boolean {
@@ -181,51 +186,24 @@ class ChainRecorder implements BuiltInRecorder {
   }
 
   /** Returns true if waiting longer would add no evidence. */
-  #isSettled(): boolean {
-    if (this.#hasDiverged()) return true;
+  #isSettled(goal: Readonly<Record<"head" | "final" | "peak", number>>): boolean {
+    const { depth, isLog, needsAllTransactions } = this.#settings;
     const network = this.#network;
     const { members } = network;
     const isFinal = ({ height, hash }: { readonly height: number; readonly hash: string }) =>
       members.some(({ head, blocks }) => height <= head && blocks?.finalAt(height) === hash);
-    if (!this.#transactions.areAllFinal(isFinal) || network.progressAtUs < this.#progressNeededAfterUs()) return false;
-    if (this.#transactions.mayBeShutOut) return false;
+    // A fault may empty a mempool, which decides nothing without an objective.
+    const fromMs = isLog || needsAllTransactions ? -never : this.#faultsToMs;
     const head = network.highest("head");
     const final = network.highest("final");
-    this.#goal ??= { head, final, peak: network.peak };
-    const goal = this.#goal;
     const hasReached = (member: MemberWatch): boolean =>
       member.state === "ok" &&
       member.head >= Math.max(goal.peak, Math.min(goal.head, head)) &&
-      (this.#settings.depth > 0 || member.final >= Math.max(goal.peak, Math.min(goal.final, final)));
-    const nowMs = this.#worker.clock.nowUs() / 1000;
-    if (!members.every(hasReached) || !network.lags.areAllKeepingUp(this.#waitFromUs / 1000, nowMs)) return false;
-    const isFinalityBehind = (): boolean =>
-      final < network.peak || findTrailingFinality(network.steps.head, network.steps.final) !== undefined;
-    if (this.#settings.depth === 0 && isFinalityBehind()) return false;
-    const timesMs = network.steps.final.map(({ atMs }) => atMs);
-    const halts = recurringHalts(timesMs, this.#settings.depth, network.lags.steadyFromMs, nowMs);
-    return halts.length === 0 && !this.#awaitsValidator(isFinal);
-  }
-
-  #awaitsValidator(isFinal: (block: { readonly height: number; readonly hash: string }) => boolean): boolean {
-    const { spec, clock } = this.#worker;
-    if (this.#validators === undefined || this.#settings.allowsSilence) return false;
-    return this.#validators.awaitsValidator(
-      (block) => block.height > (this.#network.startHeight ?? 0) && isFinal(block),
-      { faultsEndMs: this.#faultsEndMs, loadEndMs: this.#loadEndMs, nowMs: clock.nowUs() / 1000 },
-      spec,
+      (depth > 0 || member.final >= Math.max(goal.peak, Math.min(goal.final, final)));
+    const isAtPeak = depth > 0 || final >= network.peak;
+    return (
+      isAtPeak && members.every(hasReached) && this.#transactions.areAllFinal(isFinal, fromMs, this.#load.loadToMs)
     );
-  }
-
-  /**
-   * Returns the time after which the chain must have finalized a block before the settle period can end. A transaction
-   * that failed after the last final block suggests a halt, so the recorder waits to see whether the chain resumes.
-   * Without transactions, a chain that has produced blocks must produce another one after the last operation.
-   */
-  #progressNeededAfterUs(): number {
-    if (this.#log.chain_transactions.length > 0) return this.#lastFailedUs;
-    const mayBeIdle = this.#network.progressAtUs === 0 && this.#settings.operations.length > 0;
-    return mayBeIdle ? 0 : this.#lastDueUs;
   }
 
   /**

@@ -8,7 +8,6 @@ import type { ChainLog } from "./observation-log.ts";
 const maxIdLength = 100;
 /** The number of recent blocks whose transaction lists are kept for comparison between members. */
 const maxCachedBodies = 64;
-const shutOutUs = 5_000_000;
 
 function transactionIdOf(transaction: string): string {
   const id = normalizeHex(transaction);
@@ -43,14 +42,10 @@ export class TransactionWatch {
   readonly #keepUs: number;
   /** The blocks that contain each of the worker's transactions. */
   readonly #blocksByTransaction = new Map<string, Block[]>();
-  readonly #pending = new Set<string>();
+  /** The time at which each acknowledged transaction was due, until it is known to be final. */
+  readonly #pending = new Map<string, number>();
   /** The transactions of recent blocks that no operation has been matched to yet, oldest first. */
   readonly #unclaimed = new Map<string, { readonly atUs: number; readonly blocks: Block[] }>();
-
-  /** The time at which the last failed transaction was due, and at which a block last had one of the worker's. */
-  #lastFailedUs = 0;
-  #lastIncludedUs = Number.POSITIVE_INFINITY;
-  #lastBlockUs = 0;
 
   /** @param keepUs The longest time between a block and the end of an operation whose transaction it contains. */
   constructor(log: ChainLog, keepUs: number) {
@@ -70,8 +65,7 @@ export class TransactionWatch {
       account,
     });
     if (id === null) return;
-    if (!ok) this.#lastFailedUs = Math.max(this.#lastFailedUs, intendedUs);
-    if (ok) this.#pending.add(id);
+    if (ok) this.#pending.set(id, intendedUs / 1000);
     if (!this.#blocksByTransaction.has(id)) this.#blocksByTransaction.set(id, []);
     for (const block of this.#unclaimed.get(id)?.blocks ?? []) this.#include(id, block);
     this.#unclaimed.delete(id);
@@ -114,7 +108,6 @@ export class TransactionWatch {
 
   #search(block: Block, transactions: readonly string[], atUs: number): void {
     this.example = transactions[0] ?? this.example;
-    this.#lastBlockUs = atUs;
     for (const [id, unclaimed] of this.#unclaimed) {
       if (unclaimed.atUs > atUs - this.#keepUs) break;
       this.#unclaimed.delete(id);
@@ -126,22 +119,16 @@ export class TransactionWatch {
     }
   }
 
-  /** Returns true if every acknowledged transaction is in a final block. */
-  areAllFinal(isFinal: (block: Block) => boolean): boolean {
-    for (const id of this.#pending) {
-      if (!this.#blocksByTransaction.get(id)?.some(isFinal)) return false;
+  /** Returns true if every acknowledged transaction that was due in a period is in a final block. */
+  areAllFinal(isFinal: (block: Block) => boolean, fromMs: number, toMs: number): boolean {
+    for (const [id, dueMs] of this.#pending) {
+      if (dueMs > fromMs && dueMs < toMs && !this.#blocksByTransaction.get(id)?.some(isFinal)) return false;
       this.#pending.delete(id);
     }
     return true;
   }
 
-  /** True if transactions have failed for a while without any reaching a block. They may be waiting in a mempool. */
-  get mayBeShutOut(): boolean {
-    return this.#lastFailedUs - this.#lastIncludedUs > shutOutUs;
-  }
-
   #include(id: string, block: Block): void {
-    this.#lastIncludedUs = this.#lastBlockUs;
     this.#blocksByTransaction.get(id)?.push(block);
     this.#log.chain_inclusions.add({ id, ...block });
   }

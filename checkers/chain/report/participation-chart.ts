@@ -1,9 +1,9 @@
 import { type Bar, renderLanes } from "../../../analysis/report/charts/lanes.ts";
 import { formatMs, formatRatio } from "../../../analysis/report/format.ts";
 import { emptyHtml, type Html } from "../../../analysis/report/html/markup.ts";
-import { appearances, proposerIn, type SignedBlock } from "../duties.ts";
 import type { ChainRun } from "../judge/run.ts";
-import { validatorName } from "../judge/signed-blocks.ts";
+import { validatorName } from "../judge/run.ts";
+import { appearances, proposerIn, type SignedBlock } from "../signed-blocks.ts";
 
 const colors = { signed: "var(--rate-3)", proposed: "var(--rate-6)" };
 const tickCount = 4;

@@ -5,9 +5,9 @@ import { type Html, html, htmlTable } from "../../../analysis/report/html/markup
 import { isExempt } from "../../../schema/network/validators.ts";
 import type { Summary, TextTable } from "../../../schema/results/summary.ts";
 import type { RunSpec } from "../../../schema/run/spec.ts";
-import type { SignedBlock } from "../duties.ts";
 import { HeightTimeline } from "../heights.ts";
 import type { ChainFindings, ChainRun } from "../judge/run.ts";
+import type { SignedBlock } from "../signed-blocks.ts";
 import { participationChart } from "./participation-chart.ts";
 import { switchTable, upgradeSeries } from "./upgrade-report.ts";
 

@@ -9,6 +9,7 @@ import {
   randomOf,
   readRecordings,
   recordLoad,
+  recoveryToMs,
   sendTimes,
   specOf,
 } from "./simulated-chain.ts";
@@ -110,7 +111,7 @@ interface View {
 }
 
 const beginMs = -5_000;
-const horizonMs = 70_000;
+const horizonMs = recoveryToMs + 40_000;
 const keptMs = 6_000;
 
 /** Builds the branches of one chain. */
@@ -365,7 +366,14 @@ export async function observeShape(shape: Shape, defect: Defect | undefined, see
     ok: simulation.isAcknowledged(sentMs),
     sender: accountOf(sentMs),
   });
-  const recordings = await recordLoad(spec, clock, readerOf(shape, simulation, clock, disturb), shape.workers, send);
+  const recordings = await recordLoad(
+    spec,
+    clock,
+    readerOf(shape, simulation, clock, disturb),
+    shape.workers,
+    send,
+    withLossObjective,
+  );
   return { spec, observations: await readRecordings(spec, recordings) };
 }
 

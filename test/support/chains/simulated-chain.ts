@@ -8,10 +8,13 @@ import { chain as chainChecker } from "../../../checkers/chain/checker.ts";
 import { judge } from "../../../checkers/chain/judge/judge.ts";
 import { type ChainObservations, readChainObservations } from "../../../checkers/chain/read-observations.ts";
 import { record } from "../../../checkers/chain/record/record.ts";
+import { chainSettingsOf } from "../../../checkers/chain/settings.ts";
+import { recoverySettingsOf } from "../../../checkers/shared/liveness/settings.ts";
 import type { Experiment } from "../../../schema/experiment.ts";
-import { validatorFields } from "../../../schema/network/validators.ts";
+import { isTwinCopy, validatorFields } from "../../../schema/network/validators.ts";
 import type { Objective } from "../../../schema/objectives/objectives.ts";
 import type { Endpoint, FaultEvidence, RunSpec } from "../../../schema/run/spec.ts";
+import { systemOf } from "../../../schema/systems/index.ts";
 import { sleepUntil } from "../../../workloads/core/clock.ts";
 import {
   type BlockReader,
@@ -28,6 +31,8 @@ import { VirtualClock } from "../virtual-clock.ts";
 export const loadFromMs = 1_000;
 export const loadToMs = 13_000;
 export const settleMs = 30_000;
+/** The latest end of the recovery phase. */
+export const recoveryToMs = 100_000;
 
 /** One member's view of the chain at one instant. From height `branch.from` on, its blocks belong to `branch`. */
 export interface View {
@@ -225,7 +230,6 @@ export async function judgeSimulated(chain: SimulatedChain, seed = 1) {
       url: "",
     });
   spec.faults = chain.faults as RunSpec["faults"];
-  if (chain.waive?.includes("participation")) spec.chain.allowsSilence = true;
   if (chain.isLog) spec.chain.isLog = true;
   const send = (sentMs: number) => {
     const transaction = chain.idOf?.(sentMs) ?? `tx-${sentMs}`;
@@ -234,14 +238,14 @@ export async function judgeSimulated(chain: SimulatedChain, seed = 1) {
     return { transaction, ok: chain.isAcknowledged?.(sentMs) ?? true };
   };
   if (chain.operations) spec.chain.operations = chain.operations;
-  const recordings = await recordLoad(spec, clock, reader, chain.workers, send, chain.faults);
+  const recordings = await recordLoad(spec, clock, reader, chain.workers, send, chain);
   const phases = { ...spec.phases, measureMs: chain.plannedMeasureMs ?? spec.phases.measureMs };
   return await judgeRecordings({ ...spec, phases }, recordings, chain);
 }
 
-/** Returns the times at which a worker sends a transaction. */
+/** Returns the times at which a worker sends a transaction, if the recovery phase lasts to its limit. */
 export const sendTimes = (worker: number): number[] =>
-  Array.from({ length: (loadToMs - loadFromMs) / 250 }, (_, index) => loadFromMs + worker + 250 * index);
+  Array.from({ length: (recoveryToMs - loadFromMs) / 250 }, (_, index) => loadFromMs + worker + 250 * index);
 
 /** Runs the real recorder of each worker on a virtual clock. */
 export async function recordLoad(
@@ -250,22 +254,32 @@ export async function recordLoad(
   reader: BlockReader,
   workers: number,
   send: (sentMs: number) => { readonly transaction: string; readonly ok: boolean; readonly sender?: string },
-  faults: readonly Partial<FaultEvidence>[] = [],
+  conditions: Conditions,
 ): Promise<BuiltInRecording[]> {
   const { signal } = new AbortController();
+  const experiment = experimentOf(spec, conditions);
+  const system = systemOf(experiment.network);
+  const faults = conditions.faults.map((fault) => ({ members: [], ...fault })) as FaultEvidence[];
+  const { weights, needsAllTransactions } = chainSettingsOf(experiment, system);
+  Object.assign(spec.chain, { weights, needsAllTransactions });
+  spec.recovery = recoverySettingsOf(experiment, system);
   const work = Array.from({ length: workers }, async (_, index) => {
-    const status = async () => ({ faults: faults.map((fault) => ({ members: [], ...fault })) as FaultEvidence[] });
-    const worker = { spec, index, clock, startUs: loadFromMs * 1000, stop: signal, over: signal, status };
+    const worker = { spec, index, clock, startUs: loadFromMs * 1000, stop: signal, over: signal };
     const recorder = record(worker, spec.chain, reader);
+    let violatedChecks = 0;
     for (const sentMs of sendTimes(index)) {
       await sleepUntil(clock, sentMs * 1000);
+      if (sentMs >= loadToMs && (sentMs - index) % 1_000 === 0) {
+        const state = await recorder.checkRecovery?.({ nowMs: sentMs, settledMs: sentMs, faults, unreadyPods: [] });
+        violatedChecks += Number(state?.isViolated === true);
+        if (violatedChecks > 2 || state?.pending.length === 0) break;
+      }
       const { ok, ...transaction } = send(sentMs);
       const times = { intendedUs: sentMs * 1000, sentUs: sentMs * 1000, completedUs: sentMs * 1000 };
       const sent = { endpoint: 0, attempts: 1, ...transaction };
       const outcome = ok ? { ok, ...sent } : { ok, code: "timeout", ...sent };
-      recorder.completed?.({ operation: "send", ...times, outcome }, true);
+      recorder.completed?.({ operation: "send", ...times, outcome }, sentMs < loadToMs);
     }
-    await sleepUntil(clock, loadToMs * 1000);
     await recorder.afterLoad?.();
     return await recorder.finish();
   });
@@ -276,6 +290,7 @@ export async function recordLoad(
 export const specOf = (members: number, depth: number, twins: readonly number[] = []) =>
   ({
     timeoutMs: 5_000,
+    arrival: { kind: "open" },
     faults: [] as RunSpec["faults"],
     phases: { warmupMs: 0, measureMs: loadToMs - loadFromMs, cooldownMs: 0 },
     endpoints: Array.from({ length: members }, (_, ordinal) => ({
@@ -310,24 +325,28 @@ type Conditions = Pick<SimulatedChain, "faults" | "objectives" | "recover" | "wa
 /** The fields of `chain.block` that make the properties of validators apply. */
 const namingBlock = { signers: "json.signers", evidence: "json.evidence" };
 
+function experimentOf({ endpoints, phases, timeoutMs }: RunSpec, conditions: Conditions): Experiment {
+  const { objectives, recover, waive, validatorsIn, quorum } = conditions;
+  const replicas = endpoints.filter((pod) => !isTwinCopy(pod) && pod.groupOrdinal === undefined).length;
+  return {
+    network: { system: "custom", replicas, chain: { block: validatorsIn ? namingBlock : {}, quorum } },
+    workload: { timeout: timeoutMs, phases: { measure: phases.measureMs } },
+    faults: [],
+    actions: [],
+    objectives,
+    recover,
+    waive,
+  } as unknown as Experiment;
+}
+
 /** Evaluates observations with the chain checker, and adds the verdict and the state of each property. */
 export function judgeObserved(
   spec: ReturnType<typeof specOf>,
   observations: ChainObservations[],
   conditions: Conditions,
 ) {
-  const { recover, waive } = conditions;
   const objectives = conditions.objectives as Objective[];
-  const experiment = {
-    network: {
-      system: "custom",
-      replicas: spec.endpoints.length,
-      chain: { block: conditions.validatorsIn ? namingBlock : {}, quorum: conditions.quorum },
-    },
-    objectives,
-    recover,
-    waive,
-  } as Experiment;
+  const experiment = experimentOf(spec, conditions);
   const faults = conditions.faults.map((fault) => ({ members: [], ...fault })) as FaultEvidence[];
   const run = {
     spec,
@@ -336,7 +355,7 @@ export function judgeObserved(
     objectives,
     observations,
     measureFromMs: loadFromMs,
-    startAtMs: 0,
+    startAtMs: loadFromMs,
     workers: [],
   };
   const judgement = judge(run, spec.chain);

@@ -4,12 +4,15 @@ import { decideVerdict } from "../../../analysis/verdict.ts";
 import { serviceRecovery } from "../../../checkers/service-recovery/checker.ts";
 import { judge } from "../../../checkers/service-recovery/judge.ts";
 import { record } from "../../../checkers/service-recovery/record.ts";
+import { recoverySettingsOf } from "../../../checkers/shared/liveness/settings.ts";
 import type { Experiment } from "../../../schema/experiment.ts";
 import { isReadyPod, type PodRecord } from "../../../schema/network/member-pods.ts";
 import type { Endpoint, FaultEvidence, RunSpec } from "../../../schema/run/spec.ts";
+import { systemOf } from "../../../schema/systems/index.ts";
 import { sleepUntil } from "../../../workloads/core/clock.ts";
 import type { Connector, OperationContext, Outcome } from "../../../workloads/core/connector.ts";
 import { seededRandom } from "../../../workloads/core/random.ts";
+import { RecoveryPhase } from "../../../workloads/core/recovery-phase.ts";
 import { VirtualClock } from "../virtual-clock.ts";
 
 export const loadMs = 30_000;
@@ -31,6 +34,7 @@ export interface SimulatedService {
   readonly accounts?: number;
   readonly seed?: number;
   readonly fault?: { readonly from: number; readonly to: number } | null;
+  readonly conductorDownUntilMs?: number;
   readonly waive?: string[];
   /** False for a connector that ignores `context.endpoint`. */
   readonly targetsEndpoints?: boolean;
@@ -98,7 +102,17 @@ function podsAt({ members = 3, unready, flapsAtMs = [] }: SimulatedService, ms: 
 export async function judgeService(service: SimulatedService) {
   const { members = 3, perSecond = 10, seed = 1, fault = faultMs, waive = [] } = service;
   const clock = new VirtualClock();
-  const recovery = { outageMs: 30_000, unreadyMs: 60_000, waived: waive };
+  const workload = { phases: { measure: loadMs } };
+  const written = {
+    network: { system: "kv", replicas: members },
+    workload,
+    faults: [],
+    actions: [],
+    objectives: [],
+    waive,
+  };
+  const experiment = written as unknown as Experiment;
+  const recovery = recoverySettingsOf(experiment, systemOf(experiment.network));
   const links = [{ from: "member-0", to: "member-1" }];
   const faults = (fault === null
     ? []
@@ -107,6 +121,8 @@ export async function judgeService(service: SimulatedService) {
       ]) as unknown as FaultEvidence[];
   const spec = {
     seed,
+    workers: 1,
+    arrival: { kind: "open", ratePerSecond: perSecond, process: "uniform" },
     timeoutMs: 2_000,
     operations: { put: 1 },
     phases: { warmupMs: 0, measureMs: loadMs, cooldownMs: 0 },
@@ -122,7 +138,10 @@ export async function judgeService(service: SimulatedService) {
   const connector = connectorOf(service, clock);
   const unreadyPods = () =>
     podsAt(service, clock.nowUs() / 1000).filter((pod) => !isReadyPod(pod) || pod.unreadyPeriods);
-  const status = async () => ({ faults, unreadyPods: unreadyPods() });
+  const status = async () => {
+    if (clock.nowUs() < 1000 * (service.conductorDownUntilMs ?? 0)) throw new Error("connection refused");
+    return { faults, unreadyPods: unreadyPods() };
+  };
   const role = async ({ pod, ordinal }: Endpoint) => {
     const leader = service.leaderOf?.(ordinal, clock.nowUs() / 1000);
     return leader === undefined
@@ -130,11 +149,14 @@ export async function judgeService(service: SimulatedService) {
       : { pod, ordinal, role: "member", leader: leader === null ? null : `member-${leader}` };
   };
   const stop = new AbortController().signal;
-  const recorder = record(
-    { spec, index: 0, connector, clock, startUs: 0, stop, status },
-    recovery,
-    service.leaderOf && role,
-  );
+  const worker = { spec, index: 0, connector, clock, startUs: 0, stop, status };
+  const recorder = record(worker, recovery, service.leaderOf && role);
+  const phase = new RecoveryPhase(worker, {
+    plan: { spec, worker: 0, startUs: 0, endUs: 1000 * loadMs },
+    watchSupply: async () => [],
+    check: async (moment) => (await recorder.checkRecovery?.(moment)) ?? { pending: [] },
+    completed: (done) => recorder.completed?.(done, false),
+  });
 
   const work = async () => {
     for (let sequence = 0; sequence < (perSecond * loadMs) / 1000; sequence += 1) {
@@ -145,21 +167,19 @@ export async function judgeService(service: SimulatedService) {
       recorder.completed?.({ operation: "put", intendedUs: atUs, sentUs: atUs, completedUs: atUs, outcome }, true);
     }
     await sleepUntil(clock, 1000 * loadMs);
-    await recorder.awaitRecovery?.();
-    return await recorder.finish();
+    return { recovery: await phase.run(), ...(await recorder.finish()) };
   };
   const recording = work();
   await clock.runUntil(recording);
 
   const endMs = clock.nowUs() / 1000;
-  const experiment = { objectives: [], waive } as unknown as Experiment;
   const events = { rows: 0, operations: [] };
   const judgement = judge({
     spec,
     experiment,
     faults,
     conductor: { faults, startAtMs: 0, members: { pods: podsAt(service, endMs) }, workers: [{ doneAtMs: endMs }] },
-    workers: [{ events, result: { health: {} } }],
+    workers: [{ events, result: { health: {}, recovery: (await recording).recovery } }],
     observations: [JSON.parse(JSON.stringify(await recording)).observations],
     totals: new Map([["put", {}]]),
     startAtMs: 0,

@@ -30,6 +30,7 @@ export type JudgedCase = Case & Outcome;
 
 export const rightVerdicts = { sound: "pass", damaged: "fail" } as const;
 export const isRight = ({ truth, verdict }: JudgedCase): boolean => verdict === rightVerdicts[truth];
+export const isWrong = (judged: JudgedCase): boolean => !isRight(judged) && judged.verdict !== "invalid";
 
 /** Returns the first `count` sound and damaged cases of a seed, and the labels of all scenarios that were drawn for them. */
 export function drawCases(seed: number, count: number): { cases: Case[]; drawn: (Truth | Opinion)[] } {

@@ -1,4 +1,4 @@
-/** The experiment file that the owner of a simulated network would write. It does not depend on the damage. */
+/** The experiment file that the owner of a simulated network would write. */
 import { type ChainDesign, namesSet, namesSigners, reportsFinal, type StoreDesign } from "./designs.ts";
 import {
   disturbedMs,
@@ -118,12 +118,15 @@ function allowanceForOutages(timeline: Timeline): object[] {
 
 /** Returns objectives that the design meets with a margin. */
 function objectivesOf(timeline: Timeline): object[] {
-  const { design, outages } = timeline;
+  const { design, outages, damage } = timeline;
   if (design.kind === "store") return [{ metric: "lost_writes", max: 0 }];
   const mayLose = design.acknowledges === "from mempool" && design.crashEmptiesMempool && outages.some(restarts);
   const gapMs = disturbedMs(timeline) + recoveryTimeMs(timeline) + 2 * longestGapMs(timeline) + 5_000;
+  // This objective would declare shorter halts to be normal, so an owner who regards them as damage does not write it.
+  const hasHalts =
+    damage !== null && ["progress", "finality"].includes(damage.subject) && damage.pattern !== "permanent";
   return [
-    { metric: "finality_gap", max: duration(gapMs) },
+    ...(hasHalts ? [] : [{ metric: "finality_gap", max: duration(gapMs) }]),
     ...(mayLose ? [] : [{ metric: "lost_transactions", max: 0 }]),
   ];
 }

@@ -7,7 +7,7 @@ import { fixes as durabilityFixes } from "../../../../checkers/durability/validi
 import { builtInCheckers } from "../../../../checkers/index.ts";
 import { fixes as historyFixes } from "../../../../checkers/linearizability/judge.ts";
 import { fixes as replicationFixes } from "../../../../checkers/replication/validity.ts";
-import { fixes as serviceFixes } from "../../../../checkers/service-recovery/damage.ts";
+import { longerFix, quieterFix } from "../../../../checkers/shared/liveness/findings.ts";
 import { operationsNeeded } from "../../../../schema/objectives/sample-requirements.ts";
 import type { WorkerResult } from "../../../../schema/results/run-files.ts";
 import { analyseSimulatedRun, failedChecks, warningChecks } from "../../../support/results/analysed-run.ts";
@@ -36,7 +36,7 @@ const fixesOf: Readonly<Record<string, object>> = {
   durability: unreadFixes,
   linearizability: uncheckedFixes,
   replication: replicationFixes,
-  "service-recovery": serviceFixes,
+  "service-recovery": { longerFix, quieterFix },
 };
 const checkerTexts = Object.fromEntries(
   builtInCheckers.flatMap(({ name, check }) => (check ? [[check.name, { title: check.title, ...fixesOf[name] }]] : [])),

@@ -1,7 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { isExhaustive, testSeed } from "../../../support/level.ts";
-import { type Case, drawCases, isRight, type JudgedCase, judgeScenario } from "../../../support/verdicts/cases.ts";
-import { isNewError, knownErrorOf, maxInvalidShare } from "../../../support/verdicts/known-errors.ts";
+import { type Case, drawCases, isWrong, type JudgedCase, judgeScenario } from "../../../support/verdicts/cases.ts";
 import { isGrowingLag } from "../../../support/verdicts/patterns.ts";
 import { repeatCommand } from "../../../support/verdicts/scenario-files.ts";
 import { timelineOf } from "../../../support/verdicts/timeline.ts";
@@ -30,31 +29,27 @@ async function judgeAll(cases: readonly Case[]): Promise<JudgedCase[]> {
   return judged;
 }
 
-const newErrorsIn = (judged: readonly JudgedCase[]): string[] =>
-  judged.filter(isNewError).map(({ id }) => repeatCommand(id));
+const errorsIn = (judged: readonly JudgedCase[]): string[] => judged.filter(isWrong).map(({ id }) => repeatCommand(id));
 
 function lineOf(judged: JudgedCase): string {
   const { id, verdict, states, waitedMs } = judged;
-  const error = isRight(judged) ? "" : ` (expected failure: ${knownErrorOf(judged)?.name ?? "no verdict"})`;
   const others = Object.entries(states).flatMap(([name, state]) => (state === "held" ? [] : `; ${name} ${state}`));
-  return `${id} ${kindOf(judged)}: ${verdict}${error} after ${Math.round(waitedMs / 1000)} s${others.join("")}\n`;
+  return `${id} ${kindOf(judged)}: ${verdict} after ${Math.round(waitedMs / 1000)} s${others.join("")}\n`;
 }
 
 test("the cheapest case of each kind gets its recorded verdict, property states and simulated wait", async () => {
   const cheapestFirst = drawCases(1, 1_000).cases.sort((one, other) => costOf(one) - costOf(other));
   const byKind = Map.groupBy(cheapestFirst, kindOf);
   const judged = await judgeAll([...byKind.keys()].sort().flatMap((kind) => byKind.get(kind)?.[0] ?? []));
-  expect(newErrorsIn(judged)).toEqual([]);
+  expect(errorsIn(judged)).toEqual([]);
   await expect(judged.map(lineOf).join("")).toMatchFileSnapshot("slice.snap");
 });
 
 if (isExhaustive)
   describe(`with seed ${testSeed}`, () => {
-    test("200 sound and 200 damaged networks show no new kind of error, and most get a verdict", async () => {
+    test("200 sound and 200 damaged networks get no wrong verdict, and at most 5 % get none", async () => {
       const judged = await judgeAll(drawCases(testSeed, 200).cases);
-      expect(newErrorsIn(judged)).toEqual([]);
-      expect(judged.filter(({ verdict }) => verdict === "invalid").length / judged.length).toBeLessThanOrEqual(
-        maxInvalidShare,
-      );
+      expect(errorsIn(judged)).toEqual([]);
+      expect(judged.filter(({ verdict }) => verdict === "invalid").length / judged.length).toBeLessThanOrEqual(0.05);
     });
   });

@@ -2,6 +2,7 @@
 import type { NetworkEvidence } from "../../../../schema/links/links.ts";
 import { isReadyPod, type PodRecord } from "../../../../schema/network/member-pods.ts";
 import { type ConductorResult, conductorResultVersion } from "../../../../schema/results/run-files.ts";
+import type { Progress, RunStatus } from "../../../../schema/run/conductor-api.ts";
 import type { FaultEvidence, PlannedFault, RunSpec } from "../../../../schema/run/spec.ts";
 import { linkFaultEvidence, measuredNetwork } from "../../results/link-results.ts";
 import { images } from "../experiment-file.ts";
@@ -17,19 +18,22 @@ const probeFailureMs = 6_000;
 export class Conductor {
   readonly #world: World;
   readonly #spec: RunSpec;
+  readonly #workers = new Map<number, RunStatus["workers"][number]>();
 
   constructor(world: World, spec: RunSpec) {
     this.#world = world;
     this.#spec = spec;
   }
 
-  async progress(): Promise<boolean> {
+  async progress(index: number, progress: Progress): Promise<boolean> {
+    this.#workers.set(index, { index, progress, joinedAtMs, lastSeenAtMs: this.#world.nowMs, doneAtMs: null });
     return true;
   }
 
   async status() {
     const wasUnready = (pod: PodRecord) => !isReadyPod(pod) || pod.unreadyPeriods !== undefined;
     return {
+      workers: [...this.#workers.values()],
       faults: this.#faults(),
       unreadyPods: this.#pods().filter((pod) => pod.goneAtMs === null && wasUnready(pod)),
     };

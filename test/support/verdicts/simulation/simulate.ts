@@ -91,7 +91,7 @@ async function startWorker(spec: RunSpec, worker: number, { world, program, cond
       system: program.queries,
       checkers: registeredBuiltInCheckers(),
       connector,
-      conductor,
+      conductor: { status: () => conductor.status(), progress: (report) => conductor.progress(worker, report) },
       machine: quietMachine(world, idle.resolve),
       startAtMs: loadFromMs,
       stop: runEnded.signal,
@@ -120,6 +120,7 @@ function quietMachine({ clock }: World, onIdle: () => void): Machine {
       await sleepUntil(clock, toUs);
       return { eventLoopDelayMs: { p50: 0, p99: 0, max: 0 }, cpu: null, supply: [] };
     },
+    watchSupply: async () => [],
     compareClocks: async () => ({ ...offset, end: offset, wallStepMs: 0 }),
   };
 }

@@ -4,7 +4,7 @@ import { failureAdvice } from "../../../../analysis/report/advice.ts";
 import { describeFaults } from "../../../../analysis/report/fault-narrative.ts";
 import { faultText } from "../../../../analysis/report/fault-text.ts";
 import { faultReleaseTimes } from "../../../../checkers/chain/judge/settle-period.ts";
-import { faultPeriods } from "../../../../checkers/shared/fault-periods.ts";
+import { faultTimesOf } from "../../../../checkers/shared/liveness/timeline.ts";
 import type { PodRecord } from "../../../../schema/network/member-pods.ts";
 import type { FaultEvidence } from "../../../../schema/run/spec.ts";
 import { analyseSimulatedRun } from "../../../support/results/analysed-run.ts";
@@ -85,7 +85,7 @@ test("a restart that Kubernetes delays causes a warning and extends the fault pe
   expect(JSON.stringify((await summaryOf({ ends: [killed] }, late)).warnings)).toContain("delayed its restart by 8");
   const endsOf = (fault: FaultEvidence) => [
     ...faultReleaseTimes([fault], { group: "member", ordinal: 1, pod: "kv-1", url: "http://kv-1" }),
-    ...faultPeriods([fault], []).map(({ toMs }) => toMs),
+    faultTimesOf([fault]).faultsToMs,
   ];
   expect(endsOf(evidenceWith(late))).toEqual([late.restartedAtMs, late.restartedAtMs]);
   expect(endsOf(evidenceWith({ ...late, restartedAtMs: null }))).toEqual([Infinity, Infinity]);

@@ -15,6 +15,8 @@ function balancer(backendTimeOf: (ms: number) => number) {
 
 test.each([
   ["is always 6 s behind", (ms: number) => ms - 6_000],
+  ["keeps pace but stays 6 s behind after a pause", (ms: number) => Math.min(ms, Math.max(6_000, ms - 6_000))],
+  ["gains slowly", (ms: number) => Math.min(ms, Math.max(6_000, 6_000 + 1.2 * (ms - 18_000)))],
   ["falls behind, and catches up after the load", (ms: number) => (ms < 6_000 || ms > 20_000 ? ms : 6_000)],
   ["is a load balancer with a backend that is 1 s late", balancer((ms) => ms - 1_000)],
 ])("a member that %s passes", async (_, timeOf) => {
@@ -24,7 +26,6 @@ test.each([
 
 test.each([
   ["imports more slowly than the chain grows", (ms: number) => Math.min(ms, 6_000 + 0.6 * (ms - 6_000))],
-  ["keeps pace but stays 6 s behind after a pause", (ms: number) => Math.min(ms, Math.max(6_000, ms - 6_000))],
   ["is a load balancer with a backend that has stopped", balancer((ms) => Math.min(ms, 6_000))],
 ])("a member that %s does not catch up", async (_, timeOf) => {
   const { verdict, texts } = await judgeDelayed(timeOf);
@@ -36,11 +37,6 @@ test("a member that is always 3 s behind passes, even if it has no final block a
   chain.view = (member, ms) => ({ head: chain.heightAt(member === 3 ? ms - 3_000 : ms) });
   const { verdict, texts } = await judgeSimulated(chain);
   expect(verdict, JSON.stringify(texts)).toBe("pass");
-});
-
-test("a member that is still gaining when the wait ends makes the run invalid", async () => {
-  const { verdict, texts } = await judgeDelayed((ms) => Math.min(ms, Math.max(6_000, 6_000 + 1.2 * (ms - 18_000))));
-  expect([verdict, texts["catch-up"]]).toEqual(["invalid", expect.stringContaining("still catching up")]);
 });
 
 test("no member is behind blocks that all members have lost", async () => {
@@ -60,7 +56,7 @@ test("a member that stands still again and again fails the run, but one that doe
   const { verdict, texts } = await judgeDelayed(stalls(99));
   expect([verdict, texts["catch-up"]]).toEqual([
     "fail",
-    expect.stringContaining("fell behind 3 times without a fault"),
+    expect.stringContaining("member-3 kept falling behind: member-3 stopped 3 times"),
   ]);
   expect((await judgeDelayed(stalls(1))).verdict).toBe("pass");
 });
@@ -72,7 +68,14 @@ test("a chain that halts again and again fails the run, but one that does so onc
     return 5 + Math.floor((ms - 6_000 * cycles - inCycleMs) / 250);
   };
   const { verdict, texts } = await judgeSimulated(plainChain({ heightAt: halts(99) }));
-  expect([verdict, texts.recovery]).toEqual(["fail", expect.stringMatching(/^the chain halted \d times/)]);
+  expect([verdict, texts.recovery]).toEqual([
+    "fail",
+    expect.stringMatching(
+      /^the chain stopped \d times .* against 250 ms at the start; if that is normal, set `usualGap`$/,
+    ),
+  ]);
+  const objectives = [{ metric: "finality_gap", max: 8_000 }];
+  expect((await judgeSimulated(plainChain({ heightAt: halts(99), objectives }))).verdict).toBe("pass");
   expect((await judgeSimulated(plainChain({ heightAt: halts(1) }))).verdict).toBe("pass");
 });
 

@@ -26,10 +26,10 @@ describe("chain metrics", () => {
     expect(metrics).toMatchObject({ "send.finality.max": 1_000, "send.finality.p50": 500, "send.inclusion.p50": 500 });
     expect(verdict).toBe("pass");
     expect(texts).toEqual({
-      agreement: "18 final heights were compared at 4 members",
-      retention: "18 final heights did not change; 18 were read again after the load, at 4 members",
-      recovery: "the chain reached final height 18 at 12 s",
-      "catch-up": "4 members reached height 18",
+      agreement: "19 final heights were compared at 4 members",
+      retention: "19 final heights did not change; 19 were read again after the load, at 4 members",
+      recovery: "the chain reached final height 19 at 13 s",
+      "catch-up": "4 members reached height 19",
       inclusion: "of 48 acknowledged transactions, none was lost",
       uniqueness: "48 transactions were found, each once",
     });
@@ -83,7 +83,7 @@ describe("chain metrics", () => {
   });
 
   test("a halt that covers most of the measure phase is reported even if final blocks are rare", async () => {
-    const stepsMs = [1_000, 14_000, 16_500];
+    const stepsMs = [1_000, ...Array.from({ length: 50 }, (_, block) => 14_000 + 2_500 * block)];
     const heightAt = (ms: number) => 5 + stepsMs.filter((atMs) => atMs <= ms).length;
     const { text } = await judgeSimulated(plainChain({ heightAt, depth: 2, reportsFinal: true }));
     expect(text).toContain("no block became final for 13 s");
@@ -209,7 +209,7 @@ test("the coverage text names a member from which few blocks were read", async (
     head: heightAt(ms),
     ...(member === 3 && ms > 4_500 && { keeps: 0 }),
   }));
-  expect(coverage).toBe("18 final heights were compared at 4 members (9 of them at member-3).");
+  expect(coverage).toBe("19 final heights were compared at 4 members (9 of them at member-3).");
 });
 
 test("a run is invalid if members return the same block hash with different parents", async () => {
@@ -283,7 +283,7 @@ describe("the chain checker", () => {
           }),
           { blockMs: 1_000, heightAt: (ms) => 500 + Math.floor(ms / 1_000) },
         ),
-      "member-0 was behind when the run ended, but it was still catching up",
+      "member-0 stayed behind in height at the end of the run",
     ],
     [
       "a member lags because of a fault that is still active",
@@ -291,7 +291,7 @@ describe("the chain checker", () => {
         judgeWith(({ heightAt }, member, ms) => ({ head: heightAt(member > 0 ? ms : 0) }), {
           faults: [{ actedAtMs: 0, links: [], healedAtMs: null }],
         }),
-      "member-0 was behind when the run ended, but a fault had not ended",
+      "the end of a fault was not observed",
     ],
   ])("reports an unknown result if %s", async (_, judge, text) => {
     const { violations = [], unknown } = await judge();
@@ -300,7 +300,7 @@ describe("the chain checker", () => {
   });
 
   test("does not count a transaction as lost while its block is still being finalized", async () => {
-    const { metrics, unknown } = await judgeSimulated(plainChain({ objectives: lossObjective, depth: 35 }, 100));
+    const { metrics, unknown } = await judgeSimulated(plainChain({ objectives: lossObjective, depth: 135 }, 200));
     expect(metrics).not.toHaveProperty("lost_transactions");
     expect(textsOf(unknown)).toContain("were not yet final when the wait ended");
   });

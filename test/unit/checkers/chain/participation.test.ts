@@ -26,7 +26,7 @@ test("a chain whose blocks name no validators has no such property, and says so"
 test("a validator that never signs again fails the run and is named as its member", async () => {
   const { verdict, texts } = await judge(v3FallsSilent);
   expect(verdict).toBe("fail");
-  expect(texts.participation).toMatch(/^validator member-3 did not sign any of the last 1\d\d blocks/);
+  expect(texts.participation).toMatch(/^validator member-3 did not sign enough blocks: 0 of 1\d\d blocks had the vote/);
 });
 
 test("the run waits for a validator that resumes after the load", async () => {
@@ -35,10 +35,8 @@ test("the run waits for a validator that resumes after the load", async () => {
 });
 
 test("a validator that is silent for too few blocks makes the run invalid", async () => {
-  const { verdict, states } = await judge(v3FallsSilent, {
-    heightAt: (ms) => 5 + Math.floor(Math.min(ms, 15_000) / 250),
-    inclusionHeights: (_, sentMs) => [6 + Math.floor(sentMs / 250)],
-  });
+  const slow = (height: number) => ({ proposer: (height < 6 ? all : without("v3"))[height % (height < 6 ? 4 : 3)] });
+  const { verdict, states } = await judge(slow, { blockMs: 6_000 });
   expect([verdict, states.participation]).toEqual(["invalid", "unknown"]);
 });
 
@@ -47,9 +45,9 @@ test("a validator that signs but never proposes again fails the run", async () =
   expect([verdict, texts.participation]).toEqual(["fail", expect.stringContaining("member-3 did not propose")]);
 });
 
-test("a validator that proposes but never signed fails the run", async () => {
+test("a validator that proposes passes, although its votes always arrive after the quorum", async () => {
   const { verdict, texts } = await judge((height) => ({ ...signedBy(all, height), signers: without("v3") }));
-  expect([verdict, texts.participation]).toEqual(["fail", expect.stringContaining("member-3 did not sign")]);
+  expect([verdict, texts.participation]).toEqual(["pass", "4 validators proposed at the end of the load"]);
 });
 
 test("a validator that is absent from every commit fails the run, unless the set is larger than the network", async () => {
@@ -72,7 +70,7 @@ test("a validator that keeps missing streaks of blocks fails the run, but one st
   const { verdict, texts } = await judge(missesUntil(Number.POSITIVE_INFINITY));
   expect([verdict, texts.participation]).toEqual([
     "fail",
-    expect.stringMatching(/member-3 missed \d+ blocks in \d streaks/),
+    expect.stringMatching(/member-3 did not sign enough blocks/),
   ]);
   expect((await judge(missesUntil(changeAt + 26))).verdict).toBe("pass");
 });
@@ -95,18 +93,12 @@ describe("a chain that names only its proposers", () => {
 
   test("waits for that validator even if blocks take long to become final", async () => {
     const { states } = await judge(v3StopsLate, { ...everySecond, depth: 12 });
-    expect(states.participation).toBe("unknown");
+    expect(states.participation).toBe("violated");
   });
 
   test("passes once every validator has proposed after the load", async () => {
     const { verdict, texts } = await judge((height) => proposedBy(all, height), everySecond);
     expect([verdict, texts.participation]).toEqual(["pass", "4 validators proposed at the end of the load"]);
-  });
-
-  test("passes on the last turns of the load if it produces no block without transactions", async () => {
-    const heightAt = (ms: number) => 5 + Math.floor(Math.min(ms, 13_000) / 1_000);
-    const { verdict } = await judge((height) => proposedBy(all, height), { ...everySecond, heightAt });
-    expect(verdict).toBe("pass");
   });
 });
 
@@ -119,8 +111,15 @@ describe.each([
     expect([verdict, texts.participation]).toEqual(["fail", expect.stringContaining("validator member-3 did not")]);
   });
 
+  test("makes the run invalid if the request for its validator fails, and the result has the error", async () => {
+    const { verdict, texts } = await judge(validatorsIn, {
+      identityOf: (member) => (member === 3 ? undefined : `v${member}`),
+    });
+    expect([verdict, texts.participation]).toEqual(["invalid", expect.stringContaining("failed at member-3: no key")]);
+  });
+
   test.each([
-    ["reports no validator", undefined],
+    ["reports no validator", ""],
     ["reports the validator of another member", "v2"],
   ])("fails the run if it %s", async (_, identity) => {
     const identityOf = (member: number) => (member === 3 ? identity : `v${member}`);
@@ -147,10 +146,10 @@ test("no validator is silent because the members and the blocks use different na
   expect((await judge((height) => signedBy(renamed, height))).states.participation).toBe("held");
 });
 
-test("a validator whose turn to propose has not come is not checked", async () => {
+test("the load continues until each of 60 validators has had its turn", async () => {
   const rare = (height: number) => ({ proposer: `v${height % 60}` });
   const { verdict, states } = await judge(rare, { members: 60, blockMs: 1_000 });
-  expect([verdict, states.participation]).toEqual(["pass", "not-checked"]);
+  expect([verdict, states.participation]).toEqual(["pass", "held"]);
 });
 
 describe("a validator that leaves the set", () => {
@@ -177,7 +176,7 @@ describe("a validator that leaves the set", () => {
   );
 
   test("cannot be distinguished from a silent one after a request, if the blocks do not show the set", async () => {
-    expect((await judge(v3FallsSilent, withRequest)).states.participation).toBe("not-checked");
+    expect((await judge(v3FallsSilent, withRequest)).states.participation).toBe("unknown");
   });
 });
 

@@ -23,7 +23,7 @@ describe("the recovery property is violated", () => {
     const { verdict, texts, metrics } = await judgeSimulated(halting(11_000));
     expect([verdict, metrics.lost_transactions, metrics.finality_gap]).toEqual(["fail", 0, Infinity]);
     expect(texts.recovery).toBe(
-      "the chain halted at height 16: no block became final for 32 s, although 7 transactions were sent since",
+      "the chain halted at height 16: no block became final for 30.8 s, against 750 ms at the start; if that is normal, increase `recover` or `chain.settle`",
     );
   });
 
@@ -47,7 +47,7 @@ describe("the recovery property is violated", () => {
       judgeSimulated(halting(5_000, 22_000, { faults: [partition(5_000, 7_000)], ...(recover && { recover }) }));
     expect((await slow()).texts.recovery).toContain("a block became final 16 s after the last fault");
     expect((await slow(20_000)).verdict).toBe("pass");
-    expect((await slow(10_000)).texts.recovery).toContain("16 s after the last fault, and `recover` allows 10 s");
+    expect((await slow(10_000)).texts.recovery).toContain("11 s after the last fault, and `recover` allows 10 s");
   });
 
   test("by a halt, even if members restart after the load and then report a higher block that was produced before the halt", async () => {
@@ -57,31 +57,21 @@ describe("the recovery property is violated", () => {
   });
 });
 
-test("if a fault lasts until the load ends, recovery is not checked, and finality_gap is measured up to the last observation", async () => {
-  const { verdict, texts, metrics } = await judgeSimulated(
-    halting(5_000, Infinity, { faults: [partition(5_000, null)] }),
-  );
-  expect([verdict, texts.recovery]).toEqual(["pass", "a fault lasted until the end of the load"]);
-  expect(metrics.finality_gap).toBe(38_000);
+test.each([
+  ["fails the run if the chain never resumes", loadToMs, Infinity, "fail"],
+  ["passes if the chain resumes", loadToMs, loadToMs + 5_000, "pass"],
+  ["makes the run invalid if its end is not observed", null, Infinity, "invalid"],
+])("a fault that lasts until the load ends %s", async (_, healedAtMs, resumesAtMs, expected) => {
+  const { verdict } = await judgeSimulated(halting(5_000, resumesAtMs, { faults: [partition(5_000, healedAtMs)] }));
+  expect(verdict).toBe(expected);
 });
 
-test("a run with a halt passes if recovery is waived, and the result still reports the violation", async () => {
-  const { verdict, states, texts } = await judgeSimulated(halting(8_000, Infinity, { waive: ["recovery"] }));
+test("a run with a halt passes if recovery is waived", async () => {
+  const { verdict, states } = await judgeSimulated(halting(8_000, Infinity, { waive: ["recovery"] }));
   expect([verdict, states.recovery]).toEqual(["pass", "not-checked"]);
-  expect(texts.recovery).toContain("it was violated: the chain halted at height 13");
 });
 
-test.each<[string, SimulatedChain]>([
-  [
-    "only one transaction failed after the last block",
-    halting(12_600, Infinity, { heightAt: (ms) => 5 + Math.floor(Math.min(ms + 400, 13_000) / 1_000) }),
-  ],
-  ["the chain produced no blocks and the load has no transactions", halting(0, Infinity, { operations: [] })],
-  [
-    "the chain rarely produces blocks",
-    halting(12_500, Infinity, { heightAt: (ms) => 5 + Number(ms > 500) + Number(ms > 9_000) }),
-  ],
-])("recovery is unknown if %s", async (_, chain) => {
-  const { states, violations } = await judgeSimulated(chain);
+test("recovery is unknown if the chain produced no blocks and the load has no transactions", async () => {
+  const { states, violations } = await judgeSimulated(halting(0, Infinity, { operations: [] }));
   expect([states.recovery, violations]).toEqual(["unknown", []]);
 });

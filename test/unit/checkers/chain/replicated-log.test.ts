@@ -50,7 +50,7 @@ test("a member's error message is quoted unchanged", async () => {
 
 test("a member that restarts with a shorter log and catches up causes no violation", async () => {
   const restarts = logWith((member, ms) =>
-    member > 0 || ms < 5_000 || ms > 9_000 ? {} : ms < 7_000 ? "down" : { head: 3 },
+    member > 0 || ms < 2_000 || ms > 3_500 ? {} : ms < 3_000 ? "down" : { head: 3 },
   );
   expect((await outcomeOf(restarts)).texts).toEqual([]);
 });

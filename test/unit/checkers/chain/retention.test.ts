@@ -68,7 +68,7 @@ test.each([0, 1, 2, 3, 4])(
 test("the run waits for members to finalize their blocks again", async () => {
   const { verdict, texts } = await judgeSimulated(withRevertedFinality(20_000));
   expect(verdict).toBe("pass");
-  expect(texts["catch-up"]).toContain("4 members reached height 45");
+  expect(texts["catch-up"]).toContain("4 members reached height 25");
 });
 
 test("a run is invalid if members still report the same height after the load but no longer return the blocks", async () => {

@@ -57,13 +57,13 @@ test("candidates may take turns for a seat", async () => {
 
 test("a candidate that never signs while it has a seat does not pass, although another one replaces it", async () => {
   const { verdict, texts } = await judge({ unseated: alternating, isSilent: (validator) => validator === "v4" });
-  expect([verdict, texts.participation]).toEqual(["fail", expect.stringContaining("member-4 did not sign")]);
+  expect([verdict, texts.participation]).toEqual(["fail", expect.stringContaining("member-4 did not propose")]);
 });
 
 test("a validator without a member fails the run if it keeps its seat, and is ignored once it is jailed", async () => {
   const isSilent = (validator: string) => validator === "v4";
   const kept = await judge({ unseated: () => ["v3", "outranked"], isSilent }, { members: 4 });
-  expect([kept.verdict, kept.texts.participation]).toEqual(["fail", expect.stringContaining("v4 did not sign")]);
+  expect([kept.verdict, kept.texts.participation]).toEqual(["fail", expect.stringContaining("v4 did not propose")]);
   const unseated: Seats["unseated"] = (height) => (height < 25 ? ["v3", "outranked"] : ["v4", "jailed"]);
   expect((await judge({ unseated, isSilent }, { members: 4 })).verdict).toBe("pass");
 });
@@ -84,8 +84,8 @@ test("a validator that is jailed for a downtime passes if it signs again", async
 });
 
 test.each([
-  ["stays jailed", jailedUntil(Number.POSITIVE_INFINITY), "it is still jailed"],
-  ["is unjailed, but gets no seat", jailedUntil(45, "pending"), "it has enough stake for a seat, but has none"],
+  ["stays jailed", jailedUntil(Number.POSITIVE_INFINITY), "is still jailed"],
+  ["is unjailed, but gets no seat", jailedUntil(45, "pending"), "has enough stake for a seat, but has none"],
 ])("a validator that %s fails the run, also after a request", async (_, unseated, reason) => {
   const request = {
     kind: "request",
@@ -94,7 +94,7 @@ test.each([
   };
   const faults = [downtime, request as Partial<FaultEvidence>];
   const { verdict, texts } = await judge({ unseated, isSilent: isDown }, { faults });
-  expect([verdict, texts.participation]).toEqual(["fail", expect.stringMatching(`member-0 did not sign.*${reason}`)]);
+  expect([verdict, texts.participation]).toEqual(["fail", expect.stringMatching(`member-0 ${reason}`)]);
 });
 
 test.each([

@@ -39,7 +39,9 @@ test.each(["refused", "hung"] as const)("the run fails if the network never reco
   expect(await serviceResult(outageOf(600_000, manner))).toMatchObject({
     verdict: "fail",
     state: "violated",
-    text: expect.stringMatching(/^no put succeeded for the last \d\d\.\d s \((no_leader|timeout)\)$/),
+    text: expect.stringMatching(
+      /^no put succeeded for \d\d\.\d s after the last fault \((no_leader|timeout)\), against 7 ms at the start/,
+    ),
   });
 });
 
@@ -76,11 +78,11 @@ test("operations that succeed while a member's start is delayed prove that the n
   expect(await serviceResult(permanentOutage, lateStart)).toMatchObject({ state: "violated" });
 });
 
-test("the service property is unknown if a run without probes has only 10 s of load after the last fault", async () => {
+test("the service property is unknown if a run without a recovery phase has only 10 s of load after the last fault", async () => {
   expect(await serviceResult(permanentOutage, { measureMs: 17_000 })).toMatchObject({
     verdict: "invalid",
     state: "unknown",
-    text: expect.stringContaining("too short to rule out a recovery"),
+    text: expect.stringContaining("the run ended before that was decided"),
   });
 });
 
@@ -124,8 +126,8 @@ describe("on a blockchain", () => {
     expect(await kindsAfter(permanentOutage, 20_000)).toEqual(["no-recovery"]);
   });
 
-  test("a chain that halted during a fault is allowed twice the length of that halt to recover", async () => {
-    expect(await kindsAfter(outageOf(3_200 + 7_000), 60_000, 5_000)).toEqual([]);
+  test("an operation gets its timeout in addition to `recover`", async () => {
+    expect(await kindsAfter(outageOf(3_200 + 5_800), 60_000, 5_000)).toEqual([]);
     expect(await kindsAfter(outageOf(3_200 + 9_000), 60_000, 5_000)).toEqual(["no-recovery"]);
   });
 });

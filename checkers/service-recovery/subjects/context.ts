@@ -1,0 +1,11 @@
+import type { FaultEvidence, RunSpec } from "../../../schema/run/spec.ts";
+import type { RecoverySettings } from "../../shared/liveness/settings.ts";
+import type { Timeline } from "../../shared/liveness/timeline.ts";
+
+/** What the recorder and the judge both know about a run. */
+export interface ServiceContext {
+  readonly spec: RunSpec;
+  readonly settings: RecoverySettings;
+  readonly timeline: Timeline;
+  readonly faults: readonly FaultEvidence[];
+}

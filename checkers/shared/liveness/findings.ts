@@ -1,0 +1,110 @@
+/** Turns the outcomes of the rule into the violations and the evidence gaps of a verdict. Only the analysis loads it. */
+import type { EvidenceGap, Violation } from "../../../analysis/checkers/judgement.ts";
+import { undisturbedFix } from "../../../analysis/checkers/outside-disturbance.ts";
+import { haltingStolenShare, wasShortOfCpu } from "../../../analysis/checks/cpu-starvation.ts";
+import type { MeasuredRun } from "../../../analysis/measured-run.ts";
+import { formatCount, formatMs, formatNames, formatRatio, plural } from "../../../analysis/report/format.ts";
+import { limits, never } from "./limits.ts";
+import { bySeverity } from "./rule.ts";
+import type { Counts, Finding, Judged, Subject } from "./subject.ts";
+import type { Timeline } from "./timeline.ts";
+
+/** The result for one property. */
+export interface PropertyFinding {
+  readonly held?: string;
+  readonly notChecked?: string;
+  readonly violation?: Violation;
+  readonly unknown?: EvidenceGap;
+}
+
+/** The parts of a run that show whether something other than the network caused damage. */
+export type Surroundings = Pick<MeasuredRun, "workers" | "startAtMs" | "measureFromMs" | "spec"> &
+  Partial<Pick<MeasuredRun, "conductor">>;
+
+export const quieterFix = "Run again on a machine with more free CPU, or with fewer members.";
+export const longerFix =
+  "Let the faults end earlier, measure longer, or raise the rate. If the network only needs more time, increase `recover`.";
+
+/**
+ * Reports damage as a violation, or as unknown if the machine or a link fault may have caused it. A violation would
+ * override the validity checks that detect such causes.
+ */
+export function reportDamage(run: Surroundings, violation: Violation, fromMs: number, toMs: number): PropertyFinding {
+  const { cause = violation.text } = violation;
+  // Older runs have no measurements of the machine after the load, so the end of the load is always included.
+  const sinceMs = Math.min(fromMs, run.measureFromMs + run.spec.phases.measureMs - limits.windowMs);
+  if (wasShortOfCpu(run, sinceMs, toMs, haltingStolenShare)) {
+    return { unknown: { text: `${cause}, but the machine was short of CPU.`, fix: quieterFix, machine: true } };
+  }
+  if (run.conductor?.network?.undisturbed === false)
+    return { unknown: { text: `${cause}, but not all links were confirmed to be restored.`, fix: undisturbedFix } };
+  return { violation: { atMs: Math.round(fromMs - run.measureFromMs), ...violation } };
+}
+
+/**
+ * Reports the worst outcome among the subjects of one property. Returns undefined if all of them held.
+ *
+ * @param violation The kind of a violation, and optionally its proof and a headline
+ */
+export function reportOutcomes(
+  run: Surroundings,
+  timeline: Timeline,
+  outcomes: readonly Judged[],
+  violation: Omit<Violation, "text">,
+): PropertyFinding | undefined {
+  const [worst, ...rest] = outcomes.toSorted(bySeverity);
+  if (worst === undefined || worst.state === "held") return undefined;
+  if (timeline.faultsToMs > timeline.nowMs)
+    return { unknown: { text: "the end of a fault was not observed.", fix: longerFix } };
+  const { subject, finding, state } = worst;
+  const [figures, comparison] = describe(subject, finding, timeline);
+  const clause = subject.codes?.length ? `${figures} (${subject.codes.slice(0, 3).join(", ")})` : figures;
+  if (state === "pending") {
+    return { unknown: { text: `${clause}${comparison}; the run ended before that was decided.`, fix: longerFix } };
+  }
+  const others = new Set(rest.flatMap((one) => (one.state === "violated" ? one.subject.name : [])));
+  others.delete(subject.name);
+  const fallback = ["gap", "late"].includes(finding.kind) ? "increase `recover`" : `waive \`${subject.property}\``;
+  const text = [
+    `${violation.cause === undefined ? "" : `${violation.cause}: `}${clause}${comparison}`,
+    ...(others.size === 0 || violation.cause !== undefined ? [] : [`also affected: ${formatNames([...others])}`]),
+    `if that is normal, ${subject.settings?.[finding.kind] ?? fallback}`,
+  ].join("; ");
+  return reportDamage(run, { cause: clause, ...violation, text }, finding.fromMs, finding.toMs);
+}
+
+const formatShare = ({ good, bad }: Counts): string =>
+  `${formatCount(Math.round(good))} of ${formatCount(Math.round(good + bad))}`;
+
+/** Returns a clause about the end of the run, and its continuation with the figure at the start. */
+function describe(subject: Subject, finding: Finding, timeline: Timeline): [string, string] {
+  const { name, absence, goodEvents = "were good", expectedShare, recoverMs = never } = subject;
+  const lasted = formatMs(finding.toMs - finding.fromMs);
+  const followsFaults = finding.fromMs <= timeline.faultsToMs + limits.minInterruptionMs;
+  const usualGap = (ms: number | undefined) => (ms ? `, against ${formatMs(ms)} at the start` : "");
+  switch (finding.kind) {
+    case "unseen":
+      return [`${absence} at the end of the run`, ""];
+    case "gap":
+      return [`${absence} for ${lasted}${followsFaults ? " after the last fault" : ""}`, usualGap(finding.usualMs)];
+    case "late":
+      return [`${absence} for ${lasted} after the last fault`, `, and \`recover\` allows ${formatMs(recoverMs)}`];
+    case "interruptions":
+      return [
+        `${name} stopped ${plural(finding.count, "time")} in ${lasted} without a fault`,
+        `, for up to ${formatMs(finding.longestMs)}${usualGap(finding.usualMs)}`,
+      ];
+    case "lag":
+      return [
+        `${name} fell ${formatMs(finding.lagMs)} behind, and the lag did not settle in ${lasted}`,
+        `, against a usual lag of ${formatMs(finding.usualMs)} at the start`,
+      ];
+    case "share":
+      return [
+        `${formatShare(finding.end)} ${goodEvents} in the last ${lasted}`,
+        expectedShare === undefined
+          ? `, against ${formatShare(finding.start)} ${finding.isFromPeers ? "for its peers" : "at the start"}`
+          : `, against an expected share of ${formatRatio(expectedShare)}`,
+      ];
+  }
+}

@@ -1,0 +1,131 @@
+/** Compares the gaps in which work was due, but none was done. */
+import { median } from "../../../workloads/core/median.ts";
+import { holdMsAfter, limits, never } from "./limits.ts";
+import { held, type Outcome, type Subject, type WorkEvent } from "./subject.ts";
+import { deadlineOf, endOfStart, isUndisturbed, type Timeline } from "./timeline.ts";
+
+export interface Gap {
+  readonly fromMs: number;
+  /** Infinity if the gap is still open. */
+  readonly toMs: number;
+  /** The last time at which work is known to have waited or failed. */
+  provedToMs: number;
+}
+
+export interface UsualGaps {
+  /** The longest gap at the start, or undefined if no gap has ended. */
+  readonly longestMs: number | undefined;
+  /** A longer gap is an interruption. */
+  readonly limitMs: number;
+}
+
+export function gapsOf(events: readonly WorkEvent[]): Gap[] {
+  const nextDoneMs = new Float64Array(events.length);
+  for (let index = events.length - 1; index >= 0; index -= 1)
+    nextDoneMs[index] = Math.min(events[index]?.doneMs ?? never, nextDoneMs[index + 1] ?? never);
+  const gaps: Gap[] = [];
+  let failures = 0;
+  events.forEach(({ dueMs, doneMs, bad }, index) => {
+    const toMs = nextDoneMs[index] ?? never;
+    const last = gaps.at(-1);
+    if (last?.toMs === toMs) {
+      failures += bad;
+      if (doneMs === never && (failures === 0 || failures >= limits.repeats)) last.provedToMs = dueMs;
+    } else {
+      const fromMs = Math.max(dueMs, last?.toMs ?? dueMs);
+      gaps.push({ fromMs, toMs, provedToMs: doneMs === never ? fromMs : toMs });
+      failures = bad;
+    }
+  });
+  return gaps;
+}
+
+const lengthOf = ({ fromMs, toMs }: Gap): number => toMs - fromMs;
+const meanOf = (values: readonly number[]): number => values.reduce((sum, value) => sum + value, 0) / values.length;
+
+export function usualGapsOf(gaps: readonly Gap[], timeline: Timeline): UsualGaps {
+  const calm = gaps.filter(({ fromMs, toMs }) => toMs < never && isUndisturbed(timeline, fromMs, toMs));
+  if (calm.length === 0) return { longestMs: undefined, limitMs: limits.minInterruptionMs };
+  const first = calm.slice(0, limits.sampleSize);
+  const typicalMs = median(first.map(lengthOf));
+  const lengthsMs = calm.map(lengthOf);
+  // A few gaps say little about the spread, so each round adds the later gaps that the previous limit accepts.
+  let spreadMs = limits.usualGaps * typicalMs;
+  for (let round = 0; round < limits.repeats; round += 1) {
+    const usual = lengthsMs.filter((ms) => ms <= spreadMs);
+    const meanMs = meanOf(usual);
+    const deviationMs = Math.sqrt(meanOf(usual.map((ms) => (ms - meanMs) ** 2)));
+    spreadMs = Math.max(spreadMs, meanMs + limits.gapDeviations * deviationMs);
+  }
+  // One failure leaves a gap until the next event.
+  const spacingMs = median(first.map(({ fromMs }, index) => fromMs - (first[index - 1]?.fromMs ?? fromMs)));
+  const ordinaryMs = Math.max(limits.minInterruptionMs, spreadMs, 2 * spacingMs);
+  const atStart = calm.filter(({ fromMs }) => fromMs + ordinaryMs / 2 < endOfStart(timeline));
+  const longestMs = Math.max(typicalMs, ...atStart.map(lengthOf));
+  return { longestMs, limitMs: Math.max(ordinaryMs, limits.pauseMargin * longestMs) };
+}
+
+export function judgeGaps(subject: Subject, all: readonly Gap[], usual: UsualGaps, timeline: Timeline): Outcome[] {
+  if (subject.ignoredGaps === "all") return [];
+  const gaps = all.filter(({ toMs }) => toMs > timeline.faultsToMs);
+  const allowed = { ...usual, limitMs: Math.max(usual.limitMs, subject.normalGapMs ?? 0) };
+  return [
+    ...gaps.filter(({ toMs }) => toMs > timeline.loadToMs).map((gap) => judgeLastGap(subject, gap, usual, timeline)),
+    judgeFirstGap(subject, gaps[0], usual, timeline),
+    subject.ignoredGaps === "ended" ? held : judgeInterruptions(subject, gaps, allowed, timeline),
+  ];
+}
+
+/** A gap at the end of the run must close before its deadline. */
+function judgeLastGap(subject: Subject, gap: Gap, usual: UsualGaps, timeline: Timeline): Outcome {
+  const fromMs = Math.max(gap.fromMs, timeline.faultsToMs);
+  const toMs = Math.max(fromMs, gap.provedToMs);
+  const finding = { kind: "gap", fromMs, toMs, usualMs: usual.longestMs } as const;
+  const waitMs = Math.max(subject.deadlineMs, subject.normalGapMs ?? 0, limits.repeats * usual.limitMs);
+  const untilMs = deadlineOf(timeline, gap.fromMs, waitMs);
+  if (toMs >= untilMs) return { state: "violated", finding };
+  const isUnusual = (timeline.continuesLoad ? timeline.nowMs : toMs) - gap.fromMs > usual.limitMs;
+  return gap.toMs === never && isUnusual ? { state: "pending", finding, untilMs } : held;
+}
+
+/** The first gap after the faults must close within `recover`. */
+function judgeFirstGap({ recoverMs }: Subject, gap: Gap | undefined, usual: UsualGaps, timeline: Timeline): Outcome {
+  if (gap === undefined || recoverMs === undefined || timeline.faultsFromMs === never) return held;
+  const fromMs = Math.max(gap.fromMs, timeline.faultsToMs);
+  if (gap.provedToMs - fromMs <= Math.max(recoverMs, usual.limitMs)) return held;
+  return { state: "violated", finding: { kind: "late", fromMs, toMs: gap.provedToMs, usualMs: usual.longestMs } };
+}
+
+/** Damage that comes and goes looks healthy in between, so a subject must keep working after each interruption. */
+function judgeInterruptions(subject: Subject, gaps: readonly Gap[], usual: UsualGaps, timeline: Timeline): Outcome {
+  const { faultsToMs, loadToMs, nowMs, continuesLoad } = timeline;
+  const minHoldMs = subject.isStrict && !subject.waitsForBlocks ? limits.minHoldMs : 0;
+  let streak: { readonly fromMs: number; readonly toMs: number }[] = [];
+  let untilMs = -never;
+  for (const gap of gaps) {
+    const fromMs = Math.max(gap.fromMs, faultsToMs);
+    const toMs = gap.toMs === never ? gap.provedToMs : gap.toMs;
+    const isRelapse = fromMs > faultsToMs + usual.limitMs;
+    if (toMs - fromMs <= usual.limitMs || !(isRelapse || continuesLoad)) continue;
+    if (fromMs > untilMs) streak = [];
+    streak.push({ fromMs, toMs });
+    const owedMs = Math.max(0, untilMs - fromMs) + holdMsAfter(toMs - fromMs);
+    untilMs = toMs + Math.min(limits.maxHoldMs, Math.max(owedMs, isRelapse ? minHoldMs : 0));
+  }
+  const [first, last] = [streak[0], streak.at(-1)];
+  const workedMs = subject.mayBeIdle ? nowMs : (gaps.findLast(({ toMs }) => toMs < never)?.toMs ?? -never);
+  if (first === undefined || last === undefined || workedMs >= untilMs) return held;
+  const longestMs = Math.max(...streak.map(({ fromMs, toMs }) => toMs - fromMs));
+  const period = { fromMs: first.fromMs, toMs: last.toMs };
+  const finding = {
+    kind: "interruptions",
+    ...period,
+    count: streak.length,
+    longestMs,
+    usualMs: usual.longestMs,
+  } as const;
+  const lasts = last.toMs >= Math.max(loadToMs, first.fromMs + subject.deadlineMs);
+  return lasts && streak.length >= limits.repeats
+    ? { state: "violated", finding }
+    : { state: "pending", finding, untilMs };
+}

@@ -1,0 +1,88 @@
+/** The one definition of the start of a run, of the end of its faults, and of its end. Times are Unix milliseconds. */
+import { faultTraits, memberFaultKinds } from "../../../schema/faults/faults.ts";
+import { hasAffectedLinks } from "../../../schema/links/link-set.ts";
+import type { PodRecord } from "../../../schema/network/member-pods.ts";
+import { endOfFault, type FaultEvidence, type RunSpec, startOfFault } from "../../../schema/run/spec.ts";
+import { limits, never } from "./limits.ts";
+
+export interface LoadTimes {
+  readonly loadFromMs: number;
+  /** The end of the measure phase. */
+  readonly loadToMs: number;
+}
+
+export interface Timeline extends LoadTimes {
+  /** The start of the first fault or action, or infinity if there is none. */
+  readonly faultsFromMs: number;
+  /** The end of the last one. It is minus infinity if there is none, and infinity if the end was not observed. */
+  readonly faultsToMs: number;
+  /** The end of the observations. */
+  readonly nowMs: number;
+  /** False for a run of a version without a recovery phase, which cannot have the evidence that this phase collects. */
+  readonly continuesLoad: boolean;
+}
+
+export const loadTimesOf = ({ phases }: Pick<RunSpec, "phases">, loadFromMs: number): LoadTimes => ({
+  loadFromMs,
+  loadToMs: loadFromMs + phases.warmupMs + phases.measureMs,
+});
+
+/** @param pods The records of the pods. Only those of unready pods are needed. */
+export function faultTimesOf(faults: readonly FaultEvidence[], pods: readonly PodRecord[] = []) {
+  const createdAtMs = new Map(pods.map(({ uid, seenAtMs }) => [uid, seenAtMs]));
+  const endsMs = faults.flatMap((fault) => {
+    const fromMs = startOfFault(fault);
+    if (fromMs === null) return [];
+    const isAction = !hasAffectedLinks(fault) && memberFaultKinds.every((kind) => kind !== fault.kind);
+    return endOfFault(fault) ?? (isAction ? lastStepAtMs(fault, fromMs) : releasedAtMs(fault, createdAtMs));
+  });
+  return {
+    faultsFromMs: Math.min(...faults.flatMap((fault) => startOfFault(fault) ?? [])),
+    faultsToMs: Math.max(...endsMs),
+  };
+}
+
+export const endOfStart = ({ loadFromMs, loadToMs, faultsFromMs }: Timeline): number =>
+  Math.min(loadFromMs + limits.windowMs, (loadFromMs + loadToMs) / 2, Math.max(loadFromMs, faultsFromMs));
+
+/** Returns the time from which a good event shows that a subject works at the end. */
+export const startOfEnd = ({ loadFromMs, loadToMs, faultsToMs, continuesLoad }: Timeline): number =>
+  continuesLoad
+    ? Math.max(faultsToMs + limits.minInterruptionMs, loadToMs - limits.windowMs, (loadFromMs + loadToMs) / 2)
+    : faultsToMs;
+
+export const isUndisturbed = ({ faultsFromMs, faultsToMs }: Timeline, fromMs: number, toMs = fromMs): boolean =>
+  toMs < faultsFromMs || fromMs > faultsToMs;
+
+/** Returns false for the middle of a long run, whose details would need memory and decide nothing. */
+export const isFollowedInDetail = ({ loadFromMs, loadToMs }: LoadTimes, atMs: number): boolean =>
+  atMs < loadFromMs + limits.detailMs || atMs > loadToMs - limits.detailMs;
+
+/**
+ * Returns the time by which a subject that stopped working must work again. Protocols double their timeouts during an
+ * outage, so the deadline grows with the time for which the faults stopped the subject.
+ */
+export function deadlineOf({ faultsFromMs, faultsToMs }: Timeline, stoppedMs: number, waitMs: number): number {
+  const outageMs = Math.max(0, faultsToMs - Math.max(stoppedMs, faultsFromMs));
+  return Math.max(stoppedMs, faultsToMs) + outageMs + Math.max(waitMs, outageMs);
+}
+
+/** An action that never ends, such as an upgrade whose new version hangs, does nothing after its last step. */
+const lastStepAtMs = ({ members }: FaultEvidence, fromMs: number): number =>
+  Math.max(fromMs, ...members.flatMap(({ goneAtMs, readyAtMs }) => readyAtMs ?? goneAtMs ?? []));
+
+/** Returns the time at which a fault stopped affecting its members, even if some of them never became ready again. */
+function releasedAtMs(fault: FaultEvidence, createdAtMs: ReadonlyMap<string, number>): number {
+  const { kind, applied, actedAtMs, forMs = 0, members } = fault;
+  const ends = members.map(({ readyAtMs, goneAtMs, replacementUid, restartedAtMs, down, paused }) => {
+    if (readyAtMs !== null) return readyAtMs;
+    if (restartedAtMs !== undefined) return restartedAtMs ?? never;
+    if (down !== undefined && down.untilMs === null) return never;
+    if (faultTraits[kind].isReplaced || down !== undefined)
+      return Math.max(createdAtMs.get(replacementUid ?? "") ?? never, down?.untilMs ?? 0);
+    if (applied) return (goneAtMs ?? never) + forMs;
+    // A pause ends by itself, and a fault that never took effect has nothing to undo.
+    return paused !== undefined || (goneAtMs === null && forMs > 0) ? (actedAtMs ?? never) + forMs : never;
+  });
+  return ends.length === 0 ? never : Math.max(...ends);
+}
