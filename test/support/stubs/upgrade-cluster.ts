@@ -40,7 +40,8 @@ export async function startUpgradeCluster() {
   const ended = new AbortController();
   const clock = { now: Date.now, over: ended.signal };
   const heads: Record<string, number> = Object.fromEntries(names.map((name) => [name, 1]));
-  const heights = new HeightWatch(async ({ pod }: Endpoint) => heads[pod] ?? 0, endpoints, Date.now(), clock);
+  const headOf = async ({ pod }: Endpoint) => heads[pod] ?? Promise.reject(new Error("connection refused"));
+  const heights = new HeightWatch(headOf, endpoints, Date.now(), clock);
   onTestFinished(async () => {
     ended.abort();
     await versions.release(AbortSignal.timeout(10_000));

@@ -4,13 +4,15 @@ import { pause } from "../pause.ts";
 import type { Pod } from "../pod.ts";
 import type { ActiveUpgrade, UpgradedMember } from "./context.ts";
 import { hasStoppedEarly, StopSignal, upgradedContainer } from "./program-stops.ts";
-import { retry } from "./retry.ts";
+import { pollMs, retry, withLimit } from "./retry.ts";
 import { addMember, awaitNewBlocks, forEachPod, outdatedPods, switchMember } from "./switch-member.ts";
 
 /** A member that stops does not report its last blocks. This is the time in which they can have been made. */
 const unobservedMs = 200;
 /** The pod watch can record an exit this long before the signal is detected. */
 const detectionMs = 3_000;
+/** The time that a ready member has to report its first height. */
+const firstHeightLimitMs = 5_000;
 
 export interface Coordination {
   readonly event: BlockEvent;
@@ -46,12 +48,23 @@ export async function coordinate(upgrade: ActiveUpgrade, coordination: Coordinat
     if (evidence.height !== undefined) evidence.height.seen ??= heights.highest;
     await pause((member.dueAtMs ?? 0) + (planned.delaysMs?.[pod] ?? 0) - now(), loadOver);
     await switchMember(upgrade, member);
+    if (member.plannedStop !== undefined) await awaitResumeHeight(upgrade, member);
     if (hasStoppedEarly(wanted, member.switchHeight, member.resumeHeight)) delete member.plannedStop;
   });
   if (typeof resolved === "string") throw new Error(resolved);
   if (evidence.plannedAtMs > limitMs) throw new Error(`the chain reached height ${wanted} only after the deadline`);
   evidence.applied = true;
   await awaitNewBlocks(upgrade, wanted);
+}
+
+/** Records the first height of a new version that became ready before its height was polled. */
+async function awaitResumeHeight({ heightOf, over }: ActiveUpgrade, member: UpgradedMember): Promise<void> {
+  const limit = withLimit(over, firstHeightLimitMs);
+  while (member.resumeHeight === undefined && !limit.aborted) {
+    const height = heightOf?.(member.pod, member.readyAtMs ?? Infinity);
+    if (height === undefined) await pause(pollMs, limit);
+    else member.resumeHeight = height;
+  }
 }
 
 /** Waits until a member is due to switch. Returns the evidence of its planned stop, if it has one. */

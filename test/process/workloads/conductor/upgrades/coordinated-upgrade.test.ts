@@ -60,11 +60,17 @@ test("an exit is the planned stop only at the height, and only if the program wa
   });
 });
 
-test("the exit of a member that is far behind the height is not planned", async () => {
-  const { ended, growTo, expectSwitched, changePod } = await startUpgrade({ switch: "exit", pods: ["kv-0"] });
+test("the exit of a member that is far behind the height is not planned, even if it is ready before it reports a height", async () => {
+  const { ended, heads, saved, growTo, expectSwitched, changePod } = await startUpgrade({
+    switch: "exit",
+    pods: ["kv-0"],
+  });
   await growTo(20, ["kv-1"]);
+  delete heads["kv-0"];
   changePod("kv-0", crashLoop);
   await expectSwitched("kv-0");
+  heads["kv-0"] = 1;
+  await expect.poll(() => saved[0]?.applied, { timeout }).toBe(true);
   await growTo(21);
   expect((await ended).members[0]).not.toHaveProperty("plannedStop");
 });
