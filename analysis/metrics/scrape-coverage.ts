@@ -1,6 +1,7 @@
 import { faultTraits } from "../../schema/faults/faults.ts";
 import { podChanges } from "../../schema/results/pod-changes.ts";
 import { type Evaluation, scrapeIntervalMs, scrapeTimeoutMs } from "../../schema/results/telemetry-files.ts";
+import { secondStartsOf } from "../../schema/results/upgrades.ts";
 import type { TimeWindow } from "../../schema/workload/rate-over-time.ts";
 import type { MeasuredRun } from "../measured-run.ts";
 import { endOfRun, isBetween } from "./promql.ts";
@@ -43,14 +44,14 @@ export function downtimes(run: MeasuredRun, { inputs }: Evaluation): Downtime[] 
   const crashes = podChanges(run).flatMap(({ pod, atMs, by }) =>
     by === "others" ? [] : { pod, fromMs: atMs, toMs: atMs },
   );
+  const restarts = secondStartsOf([...(conductor.upgradesBeforeLoad ?? []), ...conductor.faults]);
+  const absences = spec.members === undefined ? [] : timesOutsideNetwork(run, spec.members);
   const scraped = inputs.flatMap(({ members }) => members);
-  return [...faults, ...crashes, ...(spec.members === undefined ? [] : timesOutsideNetwork(run, spec.members))].map(
-    ({ pod, fromMs, toMs }) => {
-      const nextMs = scraped.find((member) => member.pod === pod)?.scrapes.find((atMs) => atMs > toMs) ?? never;
-      const rediscoveredMs = toMs + rediscoveryMs;
-      return { pod, fromMs, toMs: Math.min(nextMs, rediscoveredMs), rediscoveredMs };
-    },
-  );
+  return [...faults, ...crashes, ...restarts, ...absences].map(({ pod, fromMs, toMs }) => {
+    const nextMs = scraped.find((member) => member.pod === pod)?.scrapes.find((atMs) => atMs > toMs) ?? never;
+    const rediscoveredMs = toMs + rediscoveryMs;
+    return { pod, fromMs, toMs: Math.min(nextMs, rediscoveredMs), rediscoveredMs };
+  });
 }
 
 /** Returns the periods before a member joined and after it left. Added members are removed again when the run ends. */

@@ -40,6 +40,12 @@ export function judgeUpgrades(run: MeasuredRun, upgrades: readonly ExecutedUpgra
     const text = `${unobserved.pod} was restarted after the load, and not seen to serve again: ${unobserved.detail}.`;
     return { unknown: { text, fix: fixes.secondStart } };
   }
+  const checkedAtMs = Math.min(...run.conductor.workers.map(({ doneAtMs }) => doneAtMs ?? Infinity));
+  const late = restarts.find(({ restart }) => (restart?.toMs ?? 0) > checkedAtMs);
+  if (late !== undefined) {
+    const text = `${late.pod} could be restarted only after the final checks, so its data was not checked again.`;
+    return { unknown: { text, fix: "Let the faults and actions end earlier, or measure longer." } };
+  }
   const restarted =
     restarts.length === 0 ? [] : [`${formatNames(restarts.map(({ pod }) => pod))} also started a second time`];
   return { held: [...upgrades.map(describe), ...restarted].join("; ") };

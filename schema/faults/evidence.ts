@@ -113,7 +113,12 @@ export const faultEvidenceSchema = z.strictObject({
         .optional(),
       /** The result of restarting the new version on its data after the load. Only one pod of a StatefulSet has it. */
       secondStart: z
-        .strictObject({ outcome: z.enum(["ready", "exited", "unobserved"]), detail: z.string().optional() })
+        .strictObject({
+          outcome: z.enum(["ready", "exited", "unobserved"]),
+          detail: z.string().optional(),
+          /** The deleted pod, and the time until the outcome was known. Absent in older runs, and if no pod was deleted. */
+          restart: z.strictObject({ uid: z.string(), fromMs: z.number(), toMs: z.number().nullable() }).optional(),
+        })
         .optional(),
       /** The member's PersistentVolumeClaims before and after a wipe. `newUid` is null if no new claim was observed. */
       claims: z.array(z.strictObject({ name: z.string(), uid: z.string(), newUid: z.string().nullable() })).optional(),

@@ -3,6 +3,7 @@ import type { PodRecord } from "../network/member-pods.ts";
 import type { FaultEvidence, RunSpec } from "../run/spec.ts";
 import type { ConductorResult } from "./run-files.ts";
 import type { PodChange } from "./summary.ts";
+import { secondStartsOf } from "./upgrades.ts";
 
 /** The conductor's record of a run, which may still be in progress. */
 interface ConductorRecord {
@@ -35,7 +36,8 @@ const isEvictedOverLimit = (why: string | null): boolean => why !== null && /\be
 export function podChanges({ spec, conductor }: ConductorRecord): PodChange[] {
   const { members, faults, startAtMs, upgradesBeforeLoad = [] } = conductor;
   if (members === undefined || startAtMs === null) return [];
-  const { pods } = members;
+  const secondStarts = secondStartsOf([...upgradesBeforeLoad, ...faults]);
+  const pods = members.pods.map((record) => withoutSecondStart(record, secondStarts));
   const late = [...faults.filter(({ kind }) => faultTraits[kind].startsLate), ...upgradesBeforeLoad].flatMap(
     (fault) => fault.members,
   );
@@ -57,6 +59,14 @@ export function podChanges({ spec, conductor }: ConductorRecord): PodChange[] {
     return { pod, atMs: startAtMs, by: "others", what: "absent when the load began" };
   });
   return [...missing, ...changes].sort((one, other) => one.atMs - other.atMs);
+}
+
+/** Omits the deletion and the exits that belong to a second start, because the property `upgrade` judges them. */
+function withoutSecondStart(record: PodRecord, secondStarts: ReturnType<typeof secondStartsOf>): PodRecord {
+  const restart = secondStarts.find(({ pod }) => pod === record.pod);
+  if (restart === undefined) return record;
+  if (record.uid === restart.uid) return { ...record, goneAtMs: null };
+  return { ...record, ends: record.ends.filter(({ atMs }) => !isBetween(atMs, restart.fromMs, restart.toMs)) };
 }
 
 /** Returns the members that had no pod when the load started, except those that the experiment adds or starts later. */

@@ -42,3 +42,12 @@ export function startFailuresOf(upgrades: readonly ExecutedUpgrade[]) {
     });
   });
 }
+
+/** Returns the periods in which the conductor restarted upgraded pods after the load. `toMs` is infinity while one lasts. */
+export const secondStartsOf = (evidence: readonly FaultEvidence[]) =>
+  evidence
+    .flatMap(({ members }) => members)
+    .flatMap(({ pod, ordinal, secondStart }) => {
+      const restart = secondStart?.restart;
+      return restart ? { pod, ordinal, ...restart, toMs: restart.toMs ?? Number.POSITIVE_INFINITY } : [];
+    });

@@ -23,6 +23,8 @@ export type PhaseName = (typeof phaseNames)[number];
  *   over and the worker must exit.
  * - `PUT  workers/<i>/files/<name>`: uploads a raw body with the header `x-orrery-sha256`. Returns 201 once the file
  *   is stored and its checksum matches.
+ * - `POST workers/<i>/second-start`: reports that the worker is ready for its final checks. Returns 202 until all
+ *   workers are and the upgraded pods have had their second start, and then 204.
  * - `POST workers/<i>/done`: reports that the worker has uploaded all its files. Returns 204.
  * - `POST stop`: ends an abandoned run and its faults. Returns 204.
  * - `POST end` {@link endRequestSchema}: ends the load of a run that is already invalid, and keeps its results.

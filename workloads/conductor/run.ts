@@ -21,6 +21,7 @@ import { initialRunState, type RunState, type RunStore } from "./result-store.ts
 import { runDeadlineMs, runDurationMs } from "./run-times.ts";
 import { prepareFaults, type RunDependencies, ScheduledFaults } from "./scheduled-faults.ts";
 import { RunVersions } from "./upgrades/run-versions.ts";
+import { SecondStartBarrier } from "./upgrades/second-start-barrier.ts";
 
 /**
  * The delay between the last worker joining and the start. Each worker needs it to learn the start time and measure its
@@ -62,6 +63,7 @@ export class Run {
   readonly #userExceptions: ReturnType<typeof recordUserExceptions>;
   /** Undefined until the run starts. */
   #faults: ScheduledFaults | undefined;
+  #secondStart: SecondStartBarrier | undefined;
   #problem: string | undefined;
   /** Why the load is ending early. In contrast to `stop`, the workers still upload their results. */
   #endsEarly: string | undefined;
@@ -151,6 +153,16 @@ export class Run {
     if (this.complete && !kept) {
       throw new RequestError(409, `run ${this.spec.run} was completed without ${path}; the file arrived too late`);
     }
+  }
+
+  /** Records that a worker is ready for its final checks, and returns true once it may start them. */
+  reachSecondStart(index: number): boolean {
+    this.#worker(index);
+    this.#assertActive();
+    if (this.#secondStart === undefined) throw new RequestError(409, `run ${this.spec.run} has not started`);
+    if (this.#endsEarly || this.#problem) return true;
+    const finished = this.#state.workers.flatMap(({ doneAtMs }, other) => (doneAtMs === null ? [] : other));
+    return this.#secondStart.arrive([index, ...finished]);
   }
 
   async done(index: number): Promise<void> {
@@ -301,6 +313,12 @@ export class Run {
       save: () => this.#save(),
       fail: (problem) => this.fail(problem),
     });
+    this.#secondStart = new SecondStartBarrier({
+      workers: this.spec.workers,
+      faultsDone: this.#faults.done,
+      over,
+      restart: () => this.#versions.startAgain(over),
+    });
     const { pods } = this.#state;
     void this.#end(
       startAtMs,
@@ -319,6 +337,7 @@ export class Run {
     timer.abort();
     if (!this.#endsEarly) await Promise.race([faults.done, sleep(faultGraceMs)]);
     this.#over.abort();
+    await this.#secondStart?.ended;
     const logs = await endLogs();
     const observed = await faults.end();
     const { signal: stopped } = this.#stopped;

@@ -93,6 +93,9 @@ export function createServer({
     context.var.run.progress(workerOf(context), progressSchema.parse(await context.req.json()));
     return context.body(null, 204);
   });
+  app.post(`${runPath}/workers/:worker{[0-9]{1,4}}/second-start`, (context) =>
+    context.body(null, context.var.run.reachSecondStart(workerOf(context)) ? 204 : 202),
+  );
   app.put(`${runPath}/workers/:worker{[0-9]{1,4}}/files/:name`, handleUpload);
   app.post(`${runPath}/workers/:worker{[0-9]{1,4}}/done`, async (context) => {
     await context.var.run.done(workerOf(context));

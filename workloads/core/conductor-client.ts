@@ -169,6 +169,11 @@ export class ConductorClient {
     return runStatusSchema.parse(JSON.parse(reply.body));
   }
 
+  /** Reports that this worker is ready for its final checks. Returns true once it may start them. */
+  async reachSecondStart(limitMs: number, signal: AbortSignal): Promise<boolean> {
+    return (await this.#request("second-start", limitMs, signal, { method: "POST" })).status === 204;
+  }
+
   async done(limitMs: number): Promise<void> {
     await this.#request("done", limitMs, undefined, { method: "POST" });
   }

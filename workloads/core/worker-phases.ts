@@ -22,6 +22,7 @@ import { OperationStats } from "./operation-stats.ts";
 import type { BuiltInRecording, DriverWorker, RecordingChecker } from "./recorder.ts";
 import { startRecorders } from "./recorders.ts";
 import { RecoveryPhase } from "./recovery-phase.ts";
+import { awaitSecondStart } from "./second-start.ts";
 import type { StartTelemetry } from "./telemetry/load.ts";
 import { type Tables, writeTable } from "./write-parquet.ts";
 
@@ -45,6 +46,7 @@ export interface WorkerSession {
   readonly conductor: {
     status(limitMs: number): ReturnType<DriverWorker["status"]>;
     progress: ConductorClient["progress"];
+    reachSecondStart: ConductorClient["reachSecondStart"];
   };
   readonly startAtMs: number;
   readonly machine: Machine;
@@ -156,6 +158,7 @@ export async function runPhases(task: WorkerIdentity, session: WorkerSession): P
   const clockReading = await machine.compareClocks();
   const recovery = await recoveryPhase.run();
   const unusedMs = await cool();
+  await awaitSecondStart(spec, session.conductor, clock, stop);
   await recorders.afterLoad(unusedMs);
   const { measurements, tables } = await measureOnce();
   Object.assign(own, measurements);

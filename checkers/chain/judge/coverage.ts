@@ -1,4 +1,5 @@
 import { formatCount, formatNames, formatTenths, plural } from "../../../analysis/report/format.ts";
+import { secondStartsOf } from "../../../schema/results/upgrades.ts";
 import { endOfFault, startOfFault } from "../../../schema/run/spec.ts";
 import { never } from "../../shared/liveness/limits.ts";
 import { podNameOf } from "../../shared/pod-names.ts";
@@ -176,11 +177,13 @@ function findUnreadPeriod(
   return undefined;
 }
 
-function findUnresponsivePeriod({ faults }: ChainRun, timeline: HeightTimeline): Period | undefined {
+function findUnresponsivePeriod({ faults, upgrades }: ChainRun, timeline: HeightTimeline): Period | undefined {
+  const causes = [
+    ...faults.map((fault) => ({ fromMs: startOfFault(fault) ?? never, toMs: endOfFault(fault) ?? never })),
+    ...secondStartsOf(upgrades.map(({ evidence }) => evidence)),
+  ];
   const isExplained = ({ fromMs, toMs }: Period): boolean =>
-    faults.some(
-      (fault) => (startOfFault(fault) ?? never) <= toMs && fromMs <= (endOfFault(fault) ?? never) + maxUnresponsiveMs,
-    );
+    causes.some((cause) => cause.fromMs <= toMs && fromMs <= cause.toMs + maxUnresponsiveMs);
   let fromMs: number | undefined;
   for (const { atMs, state } of timeline) {
     if (state === "silent" || state === "unreadable") {

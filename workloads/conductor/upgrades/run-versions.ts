@@ -85,14 +85,21 @@ export class RunVersions {
     }
   }
 
-  /** Restarts upgraded pods and then replays the history, unless an upgrade is incomplete. */
+  /** Gives upgraded pods their second start, unless they have had it or an upgrade is incomplete. */
+  async startAgain(over: AbortSignal): Promise<void> {
+    const upgrades = executedUpgrades(this.#spec, this.#state);
+    if (upgrades.length === 0 || upgrades.some(({ evidence }) => !evidence.applied)) return;
+    this.activity = "restarting a pod with the new version on its data";
+    const context = this.#contextOf(withLimit(over, versionChangeLimitMs));
+    await restartUpgradedPods({ ...context, save: this.#dependencies.save }, upgrades);
+    this.activity = undefined;
+  }
+
+  /** Performs any second start that the workers did not wait for, and replays the history, unless an upgrade is incomplete. */
   async afterLoad(over: AbortSignal): Promise<ReplayEvidence[] | undefined> {
     const upgrades = executedUpgrades(this.#spec, this.#state);
     if (upgrades.some(({ evidence }) => !evidence.applied)) return undefined;
-    if (upgrades.length > 0) {
-      this.activity = "restarting a pod with the new version on its data";
-      await restartUpgradedPods(this.#contextOf(withLimit(over, versionChangeLimitMs)), upgrades);
-    }
+    await this.startAgain(over);
     return await this.#replay(upgrades, over);
   }
 

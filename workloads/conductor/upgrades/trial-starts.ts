@@ -6,12 +6,19 @@ import type { Pod } from "../pod.ts";
 import type { UpgradedMember, VersionContext } from "./context.ts";
 import { statefulSetOf } from "./pod-versions.ts";
 import { findStartFailure } from "./program-stops.ts";
-import { retry } from "./retry.ts";
+import { done, retry } from "./retry.ts";
 
 /** A ready program has started if it runs for this long. */
 const provingMs = 5_000;
 /** The same for a program on an empty volume that is not ready. It may never be, for example without a quorum. */
 const unreadyProvingMs = 20_000;
+/** Before its second start, a pod has this time to pass on the last transactions and writes of the load. */
+const drainMs = 5_000;
+
+interface RestartContext extends VersionContext {
+  /** Saves the evidence. */
+  readonly save: () => Promise<void>;
+}
 
 /**
  * Restarts a pod with empty directories in place of its volumes, and returns whether its program starts there.
@@ -26,10 +33,11 @@ export async function startsOnEmptyVolume(context: VersionContext, name: string,
 
 /**
  * Restarts one upgraded pod of each StatefulSet on its data, and records the result in its evidence. A version can
- * migrate the data at its first start, and then be unable to open it again.
+ * migrate the data at its first start, and then be unable to open it again. A further call only
+ * completes the restarts that have no outcome yet.
  */
 export async function restartUpgradedPods(
-  context: VersionContext,
+  context: RestartContext,
   upgrades: readonly ExecutedUpgrade[],
 ): Promise<void> {
   const exempt = exemptPods(context.spec);
@@ -40,22 +48,45 @@ export async function restartUpgradedPods(
 }
 
 /** Pods without volumes have no data, and the property `readiness` judges those that are not ready. */
-async function restartOneOf(context: VersionContext, members: readonly UpgradedMember[]): Promise<void> {
-  const { spec, kubernetes } = context;
-  for (const member of members) {
+async function restartOneOf(context: RestartContext, members: readonly UpgradedMember[]): Promise<void> {
+  const { spec, kubernetes, now } = context;
+  const earlier = members.find(({ secondStart }) => secondStart !== undefined);
+  if (earlier !== undefined && earlier.secondStart?.restart?.toMs !== null) return;
+  for (const member of earlier === undefined ? members : [earlier]) {
+    let result: SecondStart;
     try {
-      const old = await kubernetes.pod(spec.pods.namespace, member.pod);
-      if (!old?.ready || old.claims.length === 0) continue;
-      await kubernetes.delete(spec.pods.namespace, old, true);
-      const hasStarted = ({ ready }: Pod, runningMs: number) => ready && runningMs >= provingMs;
-      const failure = await observeStart(context, member.pod, hasStarted, old.uid);
-      if (failure === undefined) member.secondStart = { outcome: "ready" };
-      else member.secondStart = { outcome: failure.hasRun ? "exited" : "unobserved", detail: failure.text };
+      const pod = await kubernetes.pod(spec.pods.namespace, member.pod);
+      if (member.secondStart === undefined) {
+        if (!pod?.ready || pod.claims.length === 0) continue;
+        await prepareRestart(context, member, pod);
+      }
+      result = await restartPod(context, member, pod);
     } catch (error) {
-      member.secondStart = { outcome: "unobserved", detail: messageOf(error) };
+      result = { outcome: "unobserved", detail: messageOf(error) };
     }
+    const restart = member.secondStart?.restart;
+    member.secondStart = { ...result, ...(restart && { restart: { ...restart, toMs: now() } }) };
     return;
   }
+}
+
+type SecondStart = NonNullable<UpgradedMember["secondStart"]>;
+
+/** Saves the pod's UID before the deletion, so that a restarted conductor does not take it for outside interference. */
+async function prepareRestart({ now, over, save }: RestartContext, member: UpgradedMember, { uid }: Pod) {
+  const drainedAtMs = now() + drainMs;
+  await retry(`${member.pod} was not restarted`, over, async () => (now() >= drainedAtMs ? done : "the run ended"));
+  member.secondStart = { outcome: "unobserved", detail: "the run ended", restart: { uid, fromMs: now(), toMs: null } };
+  await save();
+}
+
+async function restartPod(context: VersionContext, member: UpgradedMember, pod: Pod | undefined): Promise<SecondStart> {
+  const oldUid = member.secondStart?.restart?.uid;
+  if (pod !== undefined && pod.uid === oldUid) await context.kubernetes.delete(context.spec.pods.namespace, pod, true);
+  const hasStarted = ({ ready }: Pod, runningMs: number) => ready && runningMs >= provingMs;
+  const failure = await observeStart(context, member.pod, hasStarted, oldUid);
+  if (failure === undefined) return { outcome: "ready" };
+  return { outcome: failure.hasRun ? "exited" : "unobserved", detail: failure.text };
 }
 
 /**

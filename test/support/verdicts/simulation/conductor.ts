@@ -39,6 +39,10 @@ export class Conductor {
     };
   }
 
+  async reachSecondStart(): Promise<boolean> {
+    return true;
+  }
+
   /** @param doneAtMs The time at which each worker finished */
   result(doneAtMs: readonly number[]): ConductorResult {
     const spec = this.#spec;

@@ -36,6 +36,7 @@ function withUpgrade(observed: typeof newVersion, conductor: ConductorResult): C
 }
 
 interface Edits {
+  readonly conductor?: (conductor: ConductorResult) => void;
   readonly planned?: Partial<PlannedUpgrade>;
   /** Changes the evidence, given the upgraded member and the record of its old pod. */
   readonly observed?: (member: FaultEvidence["members"][number], old: PodRecord, evidence: FaultEvidence) => void;
@@ -70,6 +71,7 @@ const upgradedRun = (observed: typeof newVersion, container?: string, edits: Edi
       const [evidence] = upgraded.faults;
       const old = upgraded.members?.pods.find(({ uid }) => uid === "uid-kv-2");
       if (evidence?.members[0] && old) edits.observed?.(evidence.members[0], old, evidence);
+      edits.conductor?.(upgraded);
       return upgraded;
     },
   });
@@ -183,4 +185,22 @@ test.each([
     member.secondStart = { outcome, detail: "the store is damaged" };
   };
   expect(await verdictWith({ observed })).toBe(verdict);
+});
+
+test.each([
+  ["its deletion and an exit during its start", { uid: "new", exitMs: 100, lastsMs: 300 }, "pass"],
+  ["the deletion of another pod", { uid: "other", exitMs: 100, lastsMs: 300 }, "invalid"],
+  ["an exit after its start", { uid: "new", exitMs: 400, lastsMs: 300 }, "fail"],
+  ["an end after the final checks", { uid: "new", exitMs: 100, lastsMs: 60_000 }, "invalid"],
+])("a second start with %s", async (_, { uid, exitMs, lastsMs }, verdict) => {
+  const conductor: Edits["conductor"] = ({ faults, members, workers }) => {
+    const fromMs = (workers[0]?.doneAtMs ?? 0) - 1_000;
+    const member = faults[0]?.members[0] ?? expect.fail();
+    const upgraded = members?.pods.at(-1) ?? expect.fail();
+    const ends = [{ container: "kv", atMs: fromMs + exitMs, exitCode: 1, reason: "Error" }];
+    member.secondStart = { outcome: "ready", restart: { uid, fromMs, toMs: fromMs + lastsMs } };
+    members?.pods.push({ ...upgraded, uid: "again", seenAtMs: fromMs + 50, readyAtMs: fromMs + 200, ends });
+    upgraded.goneAtMs = fromMs;
+  };
+  expect(await verdictWith({ conductor })).toBe(verdict);
 });
