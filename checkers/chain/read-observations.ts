@@ -17,6 +17,10 @@ const watchSummarySchema = z.strictObject({
   differentBodies: z.string().nullable(),
   /** The same for two lists that are not empty and come from pods of one group. */
   conflictingBodies: z.string().optional(),
+  /** Describes a block from before the run on which members differ after a wipe. */
+  earlierConflict: z.string().optional(),
+  /** Describes an old block whose content a member lacked at the end. Only an archive must keep it. */
+  lostContent: z.string().optional(),
   /** The number of replicated log entries that members did not return after the load. Omitted if zero. */
   unreadEntries: z.int().optional(),
   /** The last error from a block request, by member ordinal. */

@@ -19,13 +19,15 @@ export function judgeAgreement(
 ): void {
   const forked = blocks.heights.filter((height) => blocks.differ(height, "first") || blocks.differ(height, "last"));
   findings.metrics.forked_heights = forked.length;
-  const { differentBodies, conflictingBodies, orphans } = run.all;
+  const { differentBodies, conflictingBodies, earlierConflict, orphans } = run.all;
   const cause = "members list different transactions for one hash";
   if (forked.length > 0) {
     const fork = describeFork(run, blocks, forked);
     findings.violations.push({ ...fork, text: [fork.text, ...context].join("; ") });
   } else if (conflictingBodies !== undefined) {
     findings.violations.push({ kind: "different-blocks", cause, text: `${cause}: ${conflictingBodies}` });
+  } else if (earlierConflict !== undefined) {
+    findings.violations.push({ kind: "different-blocks", cause: earlierConflict, text: earlierConflict });
   } else if (orphans !== undefined) {
     const text = `the last ${orphans.blocks} final blocks, from height ${orphans.height} on, name a parent that is not the block below them`;
     findings.violations.push({ kind: "different-blocks", cause: text, text });

@@ -49,6 +49,11 @@ export function judgeRetention(
 function judgeVanishedBlocks(run: ChainRun, findings: ChainFindings): void {
   const erased = run.faults.flatMap(({ kind, members }) => (faultTraits[kind]?.erases === "volumes" ? members : []));
   const { isArchive } = run.settings;
+  const { lostContent } = run.all;
+  if (isArchive && lostContent !== undefined) {
+    const text = `${lostContent}, although \`chain.archive\` is set`;
+    findings.violations.push({ kind: "vanished-blocks", cause: lostContent, text });
+  }
   const found = run.all.vanished?.find(({ member }) => isArchive || erased.every(({ ordinal }) => ordinal !== member));
   if (found === undefined) return;
   const { member, heights, isDenied, isIntermittent } = found;

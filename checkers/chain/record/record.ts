@@ -9,6 +9,7 @@ import type { WatchSummary } from "../read-observations.ts";
 import { type SubjectTables, subjectTables } from "../subjects/context.ts";
 import { termsOf } from "../terms.ts";
 import { BlockIndex } from "./block-index.ts";
+import { compareEarlierHistory } from "./earlier-history.ts";
 import { rereadEntries } from "./log-reread.ts";
 import type { MemberWatch } from "./member-watch.ts";
 import { NetworkWatch } from "./network-watch.ts";
@@ -120,6 +121,8 @@ class ChainRecorder implements BuiltInRecorder {
       members.map((member) => member.finish(isLog ? 1 : Math.max(5, rereadBlockCount / members.length))),
     );
     const unreadEntries = isLog && index === 0 ? await this.#rereadLog() : 0;
+    const earlier = index === 0 && (await compareEarlierHistory(this.#worker.spec, members));
+    const { emptiedBody } = this.#transactions;
     cancel();
     const { empty = [], holes: [hole] = [], breaks: [unlinked] = [] } = this.#index.classifyGaps();
     for (const { member, timeUs, from, to } of empty)
@@ -141,6 +144,8 @@ class ChainRecorder implements BuiltInRecorder {
       ...(unreadEntries > 0 && { unreadEntries }),
       differentBodies: this.#transactions.differentBodies ?? null,
       ...(this.#transactions.conflictingBodies && { conflictingBodies: this.#transactions.conflictingBodies }),
+      ...earlier,
+      ...(emptiedBody && emptiedBody.atUs >= endUs && { lostContent: emptiedBody.text }),
       exampleTransaction: this.#transactions.example ?? null,
       blockProblems: Object.fromEntries(
         members.flatMap(({ endpoint, blocks }) => (blocks?.problem ? [[endpoint.ordinal, blocks.problem]] : [])),

@@ -8,6 +8,8 @@ import type { ChainLog } from "./observation-log.ts";
 const maxIdLength = 100;
 /** The number of recent blocks whose transaction lists are kept for comparison between members. */
 const maxCachedBodies = 64;
+/** A member may index the transactions of a block this long after another one has returned them. */
+const indexingUs = 5_000_000;
 
 function transactionIdOf(transaction: string): string {
   const id = normalizeHex(transaction);
@@ -23,7 +25,7 @@ type Block = { readonly height: number; readonly hash: string };
 
 type Body = { readonly member: Endpoint; readonly transactions: readonly string[] };
 
-const digestOf = ({ transactions }: Body): string =>
+export const digestOf = ({ transactions }: Pick<Body, "transactions">): string =>
   digest("sha1", [...new Set(transactions.map(transactionIdOf))].sort().join("\n"), "base64url");
 
 /**
@@ -36,8 +38,10 @@ export class TransactionWatch {
   differentBodies: string | undefined;
   conflictingBodies: string | undefined;
   readonly #bodies = new Map<string, Body>();
-  /** A digest of the first transaction list of every block, for comparing the blocks whose lists are no longer kept. */
-  readonly #digests = new Map<string, { readonly member: Endpoint; readonly digest: string }>();
+  /** A digest of the first transaction list of every block in each group. It outlasts the list itself. */
+  readonly #digests = new Map<string, { readonly member: Endpoint; readonly digest: string; readonly atUs: number }>();
+  /** The latest old block that was returned without the transactions that it had. */
+  emptiedBody: { readonly text: string; readonly atUs: number } | undefined;
   readonly #log: ChainLog;
   readonly #keepUs: number;
   /** The blocks that contain each of the worker's transactions. */
@@ -74,14 +78,11 @@ export class TransactionWatch {
   /** Receives every block that was read. A transaction is in a block if any member lists it there. */
   block(block: Block, { member, transactions }: Body, isNew: boolean, atUs: number): void {
     const known = this.#bodies.get(block.hash);
-    if (!isNew && known === undefined) {
-      this.#compareOldBlock(block, { member, transactions });
-      return;
-    }
+    this.#compareWithFirst(block, { member, transactions }, known === undefined, atUs);
+    if (!isNew && known === undefined) return;
     const body = { member, transactions: transactions.map(shortenTransaction) };
     if (isNew) {
       this.#bodies.set(block.hash, body);
-      if (transactions.length > 0) this.#digests.set(block.hash, { member, digest: digestOf(body) });
       if (this.#bodies.size > maxCachedBodies) this.#bodies.delete(this.#bodies.keys().next().value ?? "");
       this.#search(block, body.transactions, atUs);
     } else if (known !== undefined && !isDeepStrictEqual(known.transactions, body.transactions)) {
@@ -99,11 +100,17 @@ export class TransactionWatch {
   }
 
   /** An empty list is no conflict, because a member may keep only the headers of old blocks. */
-  #compareOldBlock({ hash, height }: Block, body: Body): void {
+  #compareWithFirst({ hash, height }: Block, body: Body, isUncached: boolean, atUs: number): void {
     const { member, transactions } = body;
-    const first = this.#digests.get(hash);
-    if (first?.member.group !== member.group || transactions.length === 0 || first.digest === digestOf(body)) return;
-    this.conflictingBodies ??= `for block ${height}, ${member.pod} returned other transactions than ${first.member.pod} did when the block was new`;
+    const key = `${member.group} ${hash}`;
+    const first = this.#digests.get(key);
+    if (first === undefined) {
+      if (transactions.length > 0) this.#digests.set(key, { member, digest: digestOf(body), atUs });
+    } else if (transactions.length === 0) {
+      const text = `${member.pod} returns block ${height} without its transactions`;
+      if (atUs - first.atUs > indexingUs) this.emptiedBody = { text, atUs };
+    } else if (isUncached && first.digest !== digestOf(body))
+      this.conflictingBodies ??= `for block ${height}, ${member.pod} returned other transactions than ${first.member.pod} did when the block was new`;
   }
 
   #search(block: Block, transactions: readonly string[], atUs: number): void {

@@ -65,6 +65,7 @@ export interface SimulatedChain {
   reportsFinal: boolean;
   finalAtMost?: number;
   isLog?: true;
+  isArchive?: boolean;
   heightAt(ms: number): number;
   /** Returns undefined while the member does not respond. */
   view(member: number, ms: number): View | undefined;
@@ -231,6 +232,7 @@ export async function judgeSimulated(chain: SimulatedChain, seed = 1) {
     });
   spec.faults = chain.faults as RunSpec["faults"];
   if (chain.isLog) spec.chain.isLog = true;
+  if (chain.isArchive) spec.chain.isArchive = true;
   const send = (sentMs: number) => {
     const transaction = chain.idOf?.(sentMs) ?? `tx-${sentMs}`;
     for (const height of chain.inclusionHeights(transaction, sentMs))

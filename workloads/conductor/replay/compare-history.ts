@@ -82,6 +82,8 @@ export async function compareHistory(
       tally.highest = Math.max(tally.highest, height);
       if (result !== "equal" && difference?.height !== height) difference = { height, ...result };
     }
+    if (difference?.height !== height)
+      difference = (await compareTransactions(access, node, { ...block, height }, witnesses)) ?? difference;
   }
   return {
     firstHeight: first.height,
@@ -90,6 +92,32 @@ export async function compareHistory(
     ...(missingHeight !== undefined && { missingHeight }),
     ...(difference && { difference }),
   };
+}
+
+/**
+ * Compares the transactions of a block with the first witness that lists any. A pod that is no archive may keep only
+ * headers. Another group may name transactions differently or not list them, so only their numbers are compared with it.
+ */
+async function compareTransactions(
+  { reader, isArchive }: ChainAccess,
+  node: Endpoint,
+  { height, transactions }: Block & { readonly height: number },
+  witnesses: readonly Endpoint[],
+): Promise<ReplayComparison["difference"]> {
+  const own = new Set(transactions.map(normalizeHex));
+  const peers = witnesses.filter(({ group }) => group === node.group);
+  if (own.size === 0 && !(isArchive && peers.length > 0)) return undefined;
+  for (const witness of peers.length > 0 ? peers : witnesses) {
+    const expected = new Set((await ifAnswered(reader.block(witness, height)))?.transactions.map(normalizeHex));
+    if (expected.size === 0) continue;
+    const place = { height, witness: witness.pod };
+    if (own.size !== expected.size)
+      return { ...place, subject: "the number of transactions", replayed: `${own.size}`, expected: `${expected.size}` };
+    const missing = [...expected].find((id) => !own.has(id));
+    if (missing === undefined || peers.length === 0) return undefined;
+    return { ...place, subject: `transaction ${formatValue(missing)}`, replayed: "missing", expected: "present" };
+  }
+  return undefined;
 }
 
 /** Finds the lowest block by bisection, because a chain can start at any height. */

@@ -5,6 +5,8 @@ import type { PresetBlockReader } from "../../core/whole-answers.ts";
 export interface ChainAccess {
   readonly reader: PresetBlockReader;
   readonly settings: NonNullable<RunSpec["replay"]>;
+  /** The pods must keep every block with its transactions. */
+  readonly isArchive?: boolean | undefined;
 }
 
 /** A chain can have heights without a block, so this many are tried before a block counts as missing. */

@@ -104,7 +104,7 @@ export class RunVersions {
   }
 
   async #replay(upgrades: readonly ExecutedUpgrade[], over: AbortSignal): Promise<ReplayEvidence[] | undefined> {
-    const { replay: settings, system, parameters, endpoints } = this.#spec;
+    const { replay: settings, system, parameters, endpoints, chain } = this.#spec;
     if (settings === undefined) return undefined;
     const reader = (await this.#dependencies.connector(system)).blocks?.(parameters);
     if (reader === undefined) return undefined;
@@ -115,7 +115,7 @@ export class RunVersions {
     const releaseClaim = () => this.#restoreVolumes(context.over);
     const replays: ReplayEvidence[] = [];
     for (const node of replayedPods(endpoints, upgrades))
-      replays.push(await replayHistory({ ...context, releaseClaim }, node, upgrades));
+      replays.push(await replayHistory({ ...context, releaseClaim, isArchive: chain?.isArchive }, node, upgrades));
     return replays;
   }
 

@@ -155,3 +155,39 @@ describe("final blocks that a member returned earlier but not after the load", (
     expect(verdict, JSON.stringify(texts)).toBe("pass");
   });
 });
+
+test.each([
+  [true, Number.POSITIVE_INFINITY, "violated"],
+  [true, 12_500, "held"],
+  [false, Number.POSITIVE_INFINITY, "held"],
+])(
+  "with archive %s, old blocks that lack their transactions until %d ms leave retention %s",
+  async (isArchive, untilMs, state) => {
+    const chain = plainChain({ isArchive, blockMs: 100 });
+    let isEmptied = false;
+    chain.view = (_, ms) => {
+      isEmptied = ms > 10_000 && ms < untilMs;
+      return { head: chain.heightAt(ms) };
+    };
+    chain.contentsOf = (height, _, planned) => (isEmptied && height < 40 ? [] : planned(height));
+    expect((await judgeSimulated(chain)).states.retention).toBe(state);
+  },
+);
+
+test.each([
+  [["old"], true, "held", "held"],
+  [["other"], false, "violated", "held"],
+  [[], false, "held", "held"],
+  [[], true, "held", "violated"],
+])(
+  "after a wipe, a member lists %j in blocks from long before the run, with archive %s",
+  async (listed, isArchive, ...expected) => {
+    const chain = plainChain({ isArchive, faults: [{ kind: "wipe", actedAtMs: 2_000 }] }, 5_000);
+    chain.view = (member, ms) => ({ head: chain.heightAt(ms), branch: { name: `${member}`, from: 0 } });
+    chain.hashOf = (height) => `block-${height}`;
+    chain.contentsOf = (height, member, planned) =>
+      height > 1_000 ? planned(height) : member === "2" ? listed : ["old"];
+    const { states } = await judgeSimulated(chain);
+    expect([states.agreement, states.retention]).toEqual(expected);
+  },
+);

@@ -9,6 +9,7 @@ interface Served {
   readonly hash: string;
   readonly parent: string;
   readonly state: string;
+  readonly transactions: string[];
   readonly receipt: object;
 }
 /** Returns the changes to a sound block, or null if the pod has no block at the height. */
@@ -28,7 +29,7 @@ const at =
   (asked) =>
     asked === height ? change : {};
 
-async function compare(ofNode: Deviation, ofWitness: Deviation = () => ({})) {
+async function compare(ofNode: Deviation, ofWitness: Deviation = () => ({}), isArchive = false) {
   const served = ({ pod }: Endpoint, height: number): Served => {
     const change = (pod === "new" ? ofNode : ofWitness)(height);
     if (change === null || height > top) throw new Error("not found");
@@ -36,13 +37,14 @@ async function compare(ofNode: Deviation, ofWitness: Deviation = () => ({})) {
       hash: `b${height}`,
       parent: `b${height - 1}`,
       state: `s${height}`,
+      transactions: ["a", "b"],
       receipt: { gas: 1, size: 1 },
       ...change,
     };
   };
   const reader: PresetBlockReader = {
     head: async () => top,
-    block: async (pod, height) => ({ ...served(pod, height), transactions: [] }),
+    block: async (pod, height) => served(pod, height),
     state: async (pod, height) => served(pod, height).state,
     wholeAnswers: {
       mayDiffer: ["size"],
@@ -50,7 +52,7 @@ async function compare(ofNode: Deviation, ofWitness: Deviation = () => ({})) {
       read: async (pod, { params }) => served(pod, Number(params)).receipt,
     },
   };
-  const access = { reader, settings: { limitMs: 0, stallMs: 0, depth: 0, skipsOldVersions: false } };
+  const access = { reader, isArchive, settings: { limitMs: 0, stallMs: 0, depth: 0, skipsOldVersions: false } };
   return await compareHistory(access, endpoint("new"), [endpoint("old")], new AbortController().signal);
 }
 
@@ -67,6 +69,9 @@ test.each<[string, Deviation, RegExp]>([
   ["another block", at(7, { hash: "x" }), /^violated: .* height 7: the block is x, and b7 at old/],
   ["other state from a height on", (height) => (height < 7 ? {} : { state: "x" }), /^violated: .* height 7: the state/],
   ["another receipt", at(7, { receipt: { gas: 2 } }), /^violated: .* gas of receipt\(7\) is 2, and 1 at old/],
+  ["another transaction", at(7, { transactions: ["a", "x"] }), /^violated: .* height 7: transaction b is missing/],
+  ["fewer transactions", at(7, { transactions: ["a"] }), /^violated: .* number of transactions is 1, and 2 at old/],
+  ["only the header of a block", at(7, { transactions: [] }), /^held/],
   ["no state", () => ({ state: "" }), /^unknown: the state of new could not be compared/],
   ["no early blocks", (height) => (height < 60 ? null : {}), /^unknown: new has no block below height 60/],
   ["no first block", at(1, null), /^unknown: new has no block below height 2/],
@@ -74,6 +79,11 @@ test.each<[string, Deviation, RegExp]>([
   ["no block", () => null, /^unknown: .* returned no block/],
 ])("a node that has synced and serves %s", async (_, deviation, expected) => {
   expect(resultOf({ comparison: await compare(deviation) })).toMatch(expected);
+});
+
+test("an archive that has synced must serve the transactions of old blocks", async () => {
+  const comparison = await compare(at(7, { transactions: [] }), undefined, true);
+  expect(resultOf({ comparison })).toMatch(/^violated: .* number of transactions is 0, and 2 at old/);
 });
 
 test("the replay holds for a chain that starts at a later height and has empty slots", async () => {
