@@ -1,7 +1,7 @@
 import type { BuiltInJudgement, EvidenceGap } from "../../analysis/checkers/judgement.ts";
 import { haltingStolenShare, wasShortOfCpu } from "../../analysis/checks/cpu-starvation.ts";
 import type { MeasuredRun } from "../../analysis/measured-run.ts";
-import { plural } from "../../analysis/report/format.ts";
+import { formatNames, plural } from "../../analysis/report/format.ts";
 import { comparedPods, isGroupPod } from "../../schema/network/groups.ts";
 import type { ReplayEvidence } from "../../schema/results/replay.ts";
 import type { Endpoint } from "../../schema/run/spec.ts";
@@ -65,7 +65,7 @@ export function judgeReplays(replays: readonly ReplayEvidence[] | undefined, isB
 }
 
 function judgeReplay(evidence: ReplayEvidence, isBusy: boolean): Finding {
-  const { pod, goal, reached, outcome, detail, comparison, overranHeight = Infinity } = evidence;
+  const { pod, goal, reached, outcome, detail, comparison, peers = [], overranHeight = Infinity } = evidence;
   const overrun = `but the old version ran past height ${overranHeight}, which may be the cause`;
   if (comparison?.difference !== undefined) {
     const { height, subject, replayed, expected, witness } = comparison.difference;
@@ -79,10 +79,10 @@ function judgeReplay(evidence: ReplayEvidence, isBusy: boolean): Finding {
   if (outcome === "pruned") return unknown(`${cause}, but no other pod serves the next block`, fixes.keep);
   if (Number.isFinite(overranHeight) && (outcome === "crashed" || reached >= overranHeight))
     return unknown(`${cause}, ${overrun}`, fixes.stop);
-  if (outcome === "stalled" && reached === 0)
+  if (outcome === "stalled" && reached === 0 && peers.length === 0)
     return unknown(`${cause}, and may have had no peer: ${detail}`, fixes.peers);
   if (outcome === "stalled" && isBusy) return unknown(`${cause}, but CPU was short`, fixes.quieter, { machine: true });
-  return violated(cause, detail);
+  return violated(peers.length === 0 ? cause : `${cause}, although it reached ${formatNames(peers)}`, detail);
 }
 
 /** A node that has reached the goal may have skipped blocks, or may serve nothing that could be compared. */

@@ -16,6 +16,8 @@ export const replayEvidenceSchema = z.strictObject({
    */
   outcome: z.enum(["synced", "crashed", "stalled", "pruned", "incomplete"]),
   detail: z.string().optional(),
+  /** After a stall at height 0: the pods that serve the first block and had a TCP connection with the node. */
+  peers: z.array(z.string()).optional(),
   /** Absent if the node did not answer after the sync. */
   comparison: z
     .strictObject({

@@ -91,6 +91,12 @@ export interface PodCommand {
 /** The shell that faults use. It runs in a dedicated container in every member's pod. */
 export const podShell: PodCommand = { container: "shell", command: ["/bin/busybox", "sh"] };
 
+/** A command that prints the TCP sockets of all containers in a pod, which share one network namespace. */
+export const listSockets = {
+  container: podShell.container,
+  command: [...podShell.command, "-c", "cat /proc/net/tcp /proc/net/tcp6"],
+};
+
 /** The name of the init container that keeps a member down, and of the ConfigMap that lists such members. */
 export const holdName = "orrery-hold";
 

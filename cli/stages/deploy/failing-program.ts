@@ -1,8 +1,9 @@
 import type { CoreV1Api, CoreV1Event, V1Container, V1ContainerStatus, V1Pod } from "@kubernetes/client-node";
 import { ownContainerName } from "../../../schema/network/setup.ts";
 import type { PodCommand } from "../../../schema/run/spec.ts";
+import { listSockets } from "../../../schema/run/spec.ts";
 import { killedExitCode, longRunningStatuses } from "../../../workloads/conductor/pod.ts";
-import { listeningProblem, listSockets } from "./listening.ts";
+import { listeningProblem } from "./listening.ts";
 import { examinedLines, logExcerpt } from "./log-excerpt.ts";
 
 /**

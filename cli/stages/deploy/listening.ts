@@ -1,11 +1,3 @@
-import { podShell } from "../../../schema/run/spec.ts";
-
-/** A command that prints the TCP sockets of all containers in a pod, which share one network namespace. */
-export const listSockets = {
-  container: podShell.container,
-  command: [...podShell.command, "-c", "cat /proc/net/tcp /proc/net/tcp6"],
-};
-
 /** Matches the sockets in /proc/net/tcp whose state is `0A` (LISTEN). */
 const listeningSocketPattern = /^ *\d+: ([0-9A-F]{8}|[0-9A-F]{32}):([0-9A-F]{4}) \S+ 0A /gm;
 /** Matches 127.x.x.x and ::1. The kernel prints each four bytes of an address as a little-endian number. */

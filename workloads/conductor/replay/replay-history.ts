@@ -17,6 +17,7 @@ import {
 } from "../upgrades/program-stops.ts";
 import { done, retry } from "../upgrades/retry.ts";
 import { compareHistory } from "./compare-history.ts";
+import { PeerConnections } from "./peer-connections.ts";
 import { type ChainAccess, finalHeightOf, hasSuccessor, ifAnswered, rankWitnesses } from "./witnesses.ts";
 
 export interface ReplayContext extends VersionContext, ChainAccess {
@@ -35,7 +36,7 @@ interface Stage {
   readonly until: ExecutedUpgrade | undefined;
 }
 
-type SyncEnd = Pick<ReplayEvidence, "outcome" | "detail">;
+type SyncEnd = Pick<ReplayEvidence, "outcome" | "detail" | "peers">;
 
 const upgradesOf = ({ pod }: Endpoint, upgrades: readonly ExecutedUpgrade[]): ExecutedUpgrade[] =>
   upgrades.filter(({ evidence }) => evidence.members.some((member) => member.pod === pod));
@@ -122,6 +123,7 @@ async function sync(context: ReplayContext, node: Endpoint, stage: Stage, eviden
   const { uid } = await versions.replace(node.pod, { upgrades, scratch: "claim" }, over);
 
   const isAtEnd = createEndTest(context, node, stage, evidence);
+  const connections = new PeerConnections(context, node);
   let progressAtMs = now();
   /** The exits before the first answer, which can be part of a normal start. */
   let exitsAtStart: number | undefined;
@@ -148,10 +150,12 @@ async function sync(context: ReplayContext, node: Endpoint, stage: Stage, eviden
     const exited = containers.find((container) => exitCountOf(container) > 0);
     if (exited !== undefined && exits > (exitsAtStart ?? exits))
       return { outcome: "crashed", detail: `container ${exited.name} ${await describeExit(context, pod, exited)}` };
-    if (now() - progressAtMs < settings.stallMs) return `${node.pod} was at height ${evidence.reached}`;
+    if (head === 0 && evidence.reached === 0) await connections.sample();
+    if (now() - Math.max(progressAtMs, connections.firstAtMs) < settings.stallMs)
+      return `${node.pod} was at height ${evidence.reached}`;
     const log = { pod: node.pod, container: containers[0]?.name ?? "", fromMs: 0, part: "current" } as const;
     const stall = `it made no progress for ${settings.stallMs / 1000} s${await lastErrorClause(context, log)}`;
-    return { outcome: "stalled", detail: stall };
+    return { outcome: "stalled", detail: stall, ...(evidence.reached === 0 && { peers: connections.recentPeers }) };
   });
 }
 

@@ -97,6 +97,8 @@ test.each<[Partial<ReplayEvidence>, string]>([
   [{ outcome: "stalled", reached: 40, overranHeight: 30 }, "unknown"],
   [{ outcome: "stalled", reached: 20, overranHeight: 30 }, "violated"],
   [{ outcome: "stalled", reached: 0 }, "unknown"],
+  [{ outcome: "stalled", reached: 0, peers: [] }, "unknown"],
+  [{ outcome: "stalled", reached: 0, peers: ["old"] }, "violated"],
   [{ outcome: "pruned", reached: 40 }, "unknown"],
   [{ outcome: "incomplete" }, "unknown"],
 ])("a sync that ends with %j is %s", (evidence, state) => {
