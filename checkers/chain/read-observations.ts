@@ -3,6 +3,9 @@ import type { WorkerFiles } from "../../analysis/checkers/stored-observations.ts
 import { readTable } from "../../analysis/results/read-parquet.ts";
 import { type ChainTableName, type ColumnOf, chainTables } from "./tables.ts";
 
+const holeSchema = z.strictObject({ member: z.int(), from: z.int(), to: z.int(), seenAtMs: z.number().optional() });
+export type Hole = z.output<typeof holeSchema>;
+
 const watchSummarySchema = z.strictObject({
   /** The highest final height when monitoring started, or null if no member ever reported a height. */
   startHeight: z.int().nullable(),
@@ -35,8 +38,9 @@ const watchSummarySchema = z.strictObject({
   unreadHeight: z.int().optional(),
   /** The first height at which members reported different parents for the same block hash. */
   ambiguousHeight: z.int().optional(),
-  /** The first range of heights that was missing from the middle of a member's chain. */
-  hole: z.strictObject({ member: z.int(), from: z.int(), to: z.int() }).optional(),
+  /** The ranges of heights that were missing from the middle of a member's chain. Older recorders have only the first. */
+  holes: z.array(holeSchema).optional(),
+  hole: holeSchema.optional(),
   /** The height of a final block whose ancestors no member could return anymore. */
   unlinkedHeight: z.int().optional(),
   /** The conclusions of the recorders of one earlier version, which are no longer used. */

@@ -1,9 +1,12 @@
 import { formatCount, formatNames, formatTenths, plural } from "../../../analysis/report/format.ts";
+import { linksOf } from "../../../schema/links/link-set.ts";
+import { isGroupPod } from "../../../schema/network/groups.ts";
 import { secondStartsOf } from "../../../schema/results/upgrades.ts";
 import { endOfFault, startOfFault } from "../../../schema/run/spec.ts";
 import { never } from "../../shared/liveness/limits.ts";
 import { podNameOf } from "../../shared/pod-names.ts";
 import type { HeightTimeline } from "../heights.ts";
+import type { Hole } from "../read-observations.ts";
 import type { MemberProgress } from "./catch-up.ts";
 import type { FinalBlocks } from "./final-blocks.ts";
 import { type ChainFindings, type ChainRun, fixes, formatPodCount, formatRunTime, lastErrorClause } from "./run.ts";
@@ -69,14 +72,33 @@ export function judgeCoverage(
  * @returns a clause that describes a hole that a fault explains, or an empty string
  */
 function judgeHole(run: ChainRun, findings: ChainFindings): string {
-  const { hole, ambiguousHeight } = run.all;
+  const { hole: first, holes = first ? [first] : [], ambiguousHeight } = run.all;
+  const unexplained = holes.find((one) => !isHoleExplained(run, one));
+  const hole = unexplained ?? holes[0];
   if (hole === undefined || ambiguousHeight !== undefined) return "";
-  const endpoint = run.spec.endpoints.find(({ ordinal }) => ordinal === hole.member);
   const text = `${podNameOf(run, hole.member)} returned no block at heights ${hole.from} to ${hole.to}`;
-  if (faultReleaseTimes(run.faults, endpoint).length > 0) return `; after a fault, ${text}`;
+  if (unexplained === undefined) return `; after a fault, ${text}`;
   const doubt = `${text}, although its later blocks build on blocks there and no fault explains that.`;
   findings.unknown.push({ text: doubt, fix: fixes.hole, property: "retention" });
   return "";
+}
+
+/** Returns true if a fault or a second start affected the member before the hole, and it had not caught up in between. */
+function isHoleExplained(run: ChainRun, { member, from, seenAtMs = never }: Hole): boolean {
+  const place = run.spec.endpoints.findIndex(({ ordinal }) => ordinal === member);
+  const endpoint = run.spec.endpoints[place];
+  if (endpoint === undefined) return false;
+  const isAffected = (pods = [endpoint.pod]) => isGroupPod(endpoint) || pods.includes(endpoint.pod);
+  const faults = run.faults.filter((one) => (startOfFault(one) ?? never) <= seenAtMs && isAffected(linksOf(one)?.pods));
+  const restarts = secondStartsOf(run.upgrades.map(({ evidence }) => evidence));
+  const releasesMs = [
+    ...faultReleaseTimes(faults, endpoint),
+    ...restarts.flatMap(({ pod, fromMs, toMs }) => (fromMs <= seenAtMs && isAffected([pod]) ? toMs : [])),
+  ];
+  const level = [...(run.timelines[place] ?? [])].findLast(
+    ({ atMs, head }) => head < from && head >= run.heads.at(atMs),
+  );
+  return releasesMs.some((atMs) => run.heads.at(atMs) >= (level?.head ?? -1));
 }
 
 type CoverageProblem = { readonly text: string; readonly fix: string };

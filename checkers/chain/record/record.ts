@@ -124,7 +124,7 @@ class ChainRecorder implements BuiltInRecorder {
     const earlier = index === 0 && (await compareEarlierHistory(this.#worker.spec, members));
     const { emptiedBody } = this.#transactions;
     cancel();
-    const { empty = [], holes: [hole] = [], breaks: [unlinked] = [] } = this.#index.classifyGaps();
+    const { empty = [], holes = [], breaks: [unlinked] = [] } = this.#index.classifyGaps();
     for (const { member, timeUs, from, to } of empty)
       this.#log.chain_gaps.add({ member, time_us: timeUs, from_height: from, to_height: to });
     const vanished = members.flatMap(({ endpoint, vanished }) =>
@@ -154,8 +154,8 @@ class ChainRecorder implements BuiltInRecorder {
       unfinalized: [...new Set(members.flatMap(unfinalizedBlocks))],
       ...(unreadHeight !== undefined && { unreadHeight }),
       ...(this.#index.ambiguousHeight !== undefined && { ambiguousHeight: this.#index.ambiguousHeight }),
-      ...(hole && { hole: { member: hole.member, from: hole.from, to: hole.to } }),
       lastCheck: this.#lastCheck,
+      holes: holes.map(({ member, from, to, timeUs }) => ({ member, from, to, seenAtMs: timeUs / 1000 })),
       ...(vanished.length > 0 && { vanished }),
       ...(orphans && { orphans }),
       ...(hasPruned.length > 0 && !isLog && !this.#settings.isArchive && { pruningMembers: hasPruned }),

@@ -1,6 +1,11 @@
 import { describe, expect, test } from "vitest";
-import { judgeShape, plainShape } from "../../../support/chains/chain-shapes.ts";
-import { judgeSimulated, plainChain, type SimulatedChain } from "../../../support/chains/simulated-chain.ts";
+import { judgeShape, observeShape, plainShape } from "../../../support/chains/chain-shapes.ts";
+import {
+  judgeObserved,
+  judgeSimulated,
+  plainChain,
+  type SimulatedChain,
+} from "../../../support/chains/simulated-chain.ts";
 
 const objectives = [{ metric: "lost_transactions", max: 0 }];
 
@@ -191,3 +196,18 @@ test.each([
     expect([states.agreement, states.retention]).toEqual(expected);
   },
 );
+
+test.each([
+  ["a partition of the member", [1], "member-1", 2_000, 12_000, "held"],
+  ["a partition of other members", [1], "member-2", 2_000, 12_000, "unknown"],
+  ["a later partition", [1], "member-1", 12_500, 12_900, "unknown"],
+  ["a partition from which the member had recovered", [1], "member-1", 1_000, 1_100, "unknown"],
+  ["a partition that explains only the first of two", [1, 2], "member-1", 2_000, 12_000, "unknown"],
+])("holes in the storage with %s", async (_, members, to, actedAtMs, healedAtMs, state) => {
+  const { spec, observations } = await observeShape(plainShape, undefined, 1, (member, _, height = 0) =>
+    members.includes(member) && Math.abs(height - 14 - 4 * member) <= 1 ? "absent" : undefined,
+  );
+  const faults = [{ kind: "partition" as const, links: [{ from: "member-0", to }], actedAtMs, healedAtMs }];
+  expect(observations[0]?.holes).toHaveLength(members.length);
+  expect(judgeObserved(spec, observations, { objectives, faults }).states.retention).toBe(state);
+});
