@@ -43,12 +43,19 @@ export interface WholeAnswerRequests extends Omit<WholeAnswerReader, "mayDiffer"
   meaningOf?(error: RpcError): "absent" | "unsupported" | undefined;
 }
 
+/** Finds the validators in the JSON-RPC result for a block. */
+export interface ValidatorsReader {
+  (result: unknown): BlockValidators;
+  /** Reads the earlier blocks that the validators of a block depend on. It never rejects. */
+  prepare(result: unknown, resultAt: (height: number) => Promise<unknown>): Promise<void>;
+}
+
 /** A driver with the abilities that only built-in presets can have. */
 export interface BuiltInPresetDriver {
   connect?(load: PresetLoad): Promise<LedgerConnector>;
   wholeAnswers?(call: MemberCall): WholeAnswerRequests;
   /** Returns a function that finds the validators in the JSON-RPC result of `chain.block`, if no expression does. */
-  createValidatorsReader?(): (result: unknown) => BlockValidators;
+  createValidatorsReader?(): ValidatorsReader;
   validatorSet?(api: PresetApi, member: Endpoint, height: number): Promise<ValidatorSet>;
   /** Returns a description of the proposal once it has passed. */
   propose?(api: PresetApi, proposal: UpgradeProposal): Promise<string>;

@@ -13,6 +13,7 @@ import {
 } from "../core/connector.ts";
 import type { MemberResponse } from "../core/exchange.ts";
 import { compileExcerpt } from "../core/failures.ts";
+import type { ValidatorsReader } from "../core/preset-driver.ts";
 import type { PresetBlockReader } from "../core/whole-answers.ts";
 import { clientSchema } from "./parameters.ts";
 import {
@@ -85,11 +86,21 @@ export function compileBlockReader(
       }
     };
   };
+  const blockIn = readBlock(block, readValidators);
+  const prepare = compileValidators(block) === undefined ? readValidators?.prepare : undefined;
+  const requestBlock = compile(block, blockLanguage, (answer, variables, height) => ({
+    parsed: blockIn(answer, variables, height),
+    result: prepare && Object(variables.json).result,
+  }));
   return {
     head: compile(head, headLanguage, readHeight(head.height)),
     ...(typeof final === "object" &&
       "height" in final && { final: compile(final, headLanguage, readHeight(final.height)) }),
-    block: compile(block, blockLanguage, readBlock(block, readValidators)),
+    block: async (endpoint, height) => {
+      const { parsed, result } = await requestBlock(endpoint, height);
+      await prepare?.(result, async (earlier) => (await requestBlock(endpoint, earlier)).result);
+      return parsed;
+    },
     ...(validator && { validator: compile(validator, headLanguage, readValidator(validator.id)) }),
     ...(state && { state: compile(state, blockLanguage, readState(state)) }),
   };
@@ -134,7 +145,6 @@ function readBlock(request: ChainRequests["block"], readValidators?: ValidatorsR
   };
 }
 
-type ValidatorsReader = (result: unknown) => BlockValidators;
 type ValidatorsParser = (variables: Variables) => BlockValidators;
 
 function compileValidators({

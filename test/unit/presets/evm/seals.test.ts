@@ -11,9 +11,12 @@ import {
 } from "ethers";
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { evmRequests } from "../../../../presets/evm/requests.ts";
 import { decodeList, encodeList, type RlpItem } from "../../../../presets/evm/rlp.ts";
 import { createSealReader } from "../../../../presets/evm/seals.ts";
 import { toHex } from "../../../../presets/evm/transaction.ts";
+import { compileBlockReader } from "../../../../workloads/custom/blocks.ts";
+import type { RequestCompiler } from "../../../../workloads/custom/single-request.ts";
 
 // The headers are encoded and signed with ethers. The suite `quorum` reads the blocks of real nodes.
 const keys = [1, 2, 3, 4].map((number) => new SigningKey(`0x${String(number).padStart(64, "0")}`));
@@ -114,4 +117,59 @@ test("RLP lists are encoded as ethers encodes them, and decoded again", () => {
     }),
     { seed: 1 },
   );
+});
+
+type Sealing = { by: number; adds?: number; drops?: number; lists?: number[] };
+
+/** Returns the validators of the last block of a Clique chain whose genesis names the first three keys. */
+async function signersAfter(sealings: Sealing[], { reads = 1, prunedBelow = 0 } = {}) {
+  const chain: (Header & { hash: string })[] = [];
+  const all: Sealing[] = [{ by: 0, lists: [0, 1, 2] }, ...sealings, { by: 0 }];
+  for (const [height, { by, adds, drops, lists = [] }] of all.entries()) {
+    const extraData = concat([vanity, ...addresses.filter((_, key) => lists.includes(key)).sort()]);
+    const header = {
+      ...headerWith({ extraData, miner: addresses[adds ?? drops ?? -1] ?? ZeroAddress }),
+      parentHash: chain.at(-1)?.hash ?? ZeroHash,
+      number: `0x${height.toString(16)}`,
+      ...(adds !== undefined && { nonce: "0xffffffffffffffff" }),
+    };
+    header.extraData = concat([extraData, height === 0 ? new Uint8Array(65) : seal(hashOf(header), by)]);
+    chain.push({ ...header, hash: hashOf(header) });
+  }
+  const respond: RequestCompiler =
+    () =>
+    async (_, { height = 0 }) => {
+      const result = height < prunedBelow ? null : { ...chain[height], transactions: [] };
+      return { status: 200, headers: {}, body: JSON.stringify({ jsonrpc: "2.0", id: 1, result }) };
+    };
+  const reader = compileBlockReader({ ...evmRequests(), final: "head" }, respond, createSealReader());
+  const readHead = () => reader.block({ pod: "node-0", group: "member", ordinal: 0, url: "" }, chain.length - 1);
+  for (let read = 1; read < reads; read += 1) await readHead();
+  return (await readHead())
+    .validators?.()
+    .validators?.map((address) => addresses.indexOf(address))
+    .sort();
+}
+
+const add = (by: number): Sealing => ({ by, adds: 3 });
+const drop = (by: number): Sealing => ({ by, drops: 2 });
+
+test.each<[string, Sealing[], number[]]>([
+  ["include one that never seals", [{ by: 1 }], [0, 1, 2]],
+  ["grow by a majority", [add(0), add(1)], [0, 1, 2, 3]],
+  ["shrink by a majority", [drop(0), drop(1)], [0, 1]],
+  ["have one vote each", [add(1), add(1)], [0, 1, 2]],
+  ["can withdraw a vote", [add(0), { by: 0, drops: 3 }, add(1)], [0, 1, 2]],
+  ["lose their votes when they are dropped", [add(2), drop(0), drop(1), add(1)], [0, 1]],
+  ["lose their votes at a checkpoint", [add(0), { by: 2, lists: [0, 1, 2] }, add(1)], [0, 1, 2]],
+])("the signers of a Clique chain %s", async (_, sealings, expected) => {
+  expect(await signersAfter(sealings)).toEqual(expected);
+});
+
+test("the signers are unknown until the headers since a checkpoint have been read", async () => {
+  const long = Array(70).fill({ by: 1 });
+  expect(await signersAfter(long)).toBeUndefined();
+  expect(await signersAfter(long, { reads: 2 })).toEqual([0, 1, 2]);
+  expect(await signersAfter([{ by: 1 }], { prunedBelow: 1 })).toBeUndefined();
+  expect(await signersAfter([{ by: 1, lists: [0, 1] }], { prunedBelow: 1 })).toEqual([0, 1]);
 });
