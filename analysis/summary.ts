@@ -21,6 +21,7 @@ import { faultEffects } from "./metrics/fault-effects.ts";
 import { percentilesMs } from "./metrics/histogram.ts";
 import { linksSummary } from "./metrics/link-outcomes.ts";
 import { longestHalt } from "./metrics/longest-halt.ts";
+import { describeMemoryGrowth } from "./metrics/memory-growth.ts";
 import { operationTotals } from "./metrics/merge-workers.ts";
 import { noiseFloors } from "./metrics/noise.ts";
 import { minorityPartitionsOf } from "./metrics/partitioned-writes.ts";
@@ -155,6 +156,7 @@ function summaryOf(data: RunData, whole: CompleteRun | null): z.input<typeof sum
   });
   const { reasons, warnings, checks } = reportValidity(data, outcomes, decision);
   const links = whole === null ? null : linksSummary(whole);
+  const memoryTrend = whole && describeMemoryGrowth(whole);
   const reference = whole === null ? undefined : referenceOf(whole);
   return {
     schema: summaryVersion,
@@ -170,6 +172,7 @@ function summaryOf(data: RunData, whole: CompleteRun | null): z.input<typeof sum
     checks,
     ...(properties && { properties }),
     ...(whole && { blind_spots: whole.checked.flatMap(({ judgement }) => judgement.blindSpots ?? []) }),
+    ...(memoryTrend && { memory_trend: memoryTrend }),
     objectives,
     metrics: { ...metrics },
     operations: whole === null ? {} : operationsOf(whole),

@@ -4,6 +4,7 @@ import { systemOf } from "../../schema/systems/index.ts";
 import type { CompleteRun, MeasuredRun } from "../measured-run.ts";
 import { forEachOperation, type LoggedOperation } from "../results/events.ts";
 import { percentilesMs } from "./histogram.ts";
+import { memoryGrowth } from "./memory-growth.ts";
 import type { OperationTotals } from "./merge-workers.ts";
 import { unexpectedExits } from "./pod-changes.ts";
 import { expressionMetrics } from "./promql.ts";
@@ -66,6 +67,7 @@ const runMetrics: Readonly<Record<string, RunMetric>> = {
         : undefined,
   },
   halt: { value: ({ halt, totals }) => (totals.size === 0 ? "no operation was sent" : (halt?.forMs ?? 0)) },
+  memory_growth: { value: memoryGrowth },
 };
 
 const runMetricOf = (name: string): RunMetric | undefined =>

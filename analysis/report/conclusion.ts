@@ -43,6 +43,7 @@ function passReason(summary: Summary): string {
     shown.join(" and ") || successShare(summary),
     ...exception(namesOf("violated"), "violated within the objectives"),
     ...exception(namesOf("not-checked"), "not checked"),
+    ...(summary.memory_trend === undefined ? [] : [summary.memory_trend]),
   ].join("; ");
 }
 

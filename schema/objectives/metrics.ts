@@ -29,6 +29,11 @@ const runMetrics: Readonly<Record<string, MetricDefinition>> = {
     text: "longest time in which writes were due and none was acknowledged; 0 if shorter than 5 s or than five times the usual wait",
     floor: 5_000,
   },
+  memory_growth: {
+    kind: "value",
+    text: "growth of a member's memory that lasted through the measure phase, in MiB per minute; the largest over the members",
+    floor: 1,
+  },
 };
 
 /** Returns the description of each metric, for the documentation. */

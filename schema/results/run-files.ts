@@ -5,6 +5,7 @@ import { phaseNames } from "../run/conductor-api.ts";
 import { faultEvidenceSchema } from "../run/spec.ts";
 import { connectorExceptionSchema } from "./connector-exceptions.ts";
 import { failureGroupSchema } from "./failures.ts";
+import { memorySeriesSchema } from "./memory.ts";
 import { nodeIncidentSchema } from "./node-incidents.ts";
 import { replayEvidenceSchema } from "./replay.ts";
 
@@ -367,6 +368,8 @@ export const conductorResultSchema = z.strictObject({
   network: networkEvidenceSchema.optional(),
   /** Absent in older results, and for runs that never started. */
   members: watchedPodsSchema.optional(),
+  /** Absent in older results, and if no memory was sampled. */
+  memory: z.array(memorySeriesSchema).optional(),
   /** Present if member logs were stored. `problem` is the reason why lines may be missing, if any. */
   logs: z.strictObject({ problem: z.string().optional() }).optional(),
   /** The reason why the load was stopped during the warm-up. Absent if the run continued. */

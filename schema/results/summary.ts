@@ -158,6 +158,8 @@ export const summarySchema = z.strictObject({
   properties: z.array(propertyResultSchema).optional(),
   /** The defects that the experiment cannot detect, each with the reason. Absent where `properties` is, and in older summaries. */
   blind_spots: z.array(z.string()).optional(),
+  /** Describes a steady growth of the members' memory. Absent if there was none. */
+  memory_trend: z.string().optional(),
   objectives: z.array(objectiveResultSchema),
   /** Every metric that has a value, in the unit of its kind. */
   metrics: z.record(z.string(), z.number()),

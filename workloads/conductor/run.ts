@@ -12,6 +12,7 @@ import { conductorResultOf, type FinalObservations } from "./conductor-result.ts
 import { EventWatch } from "./event-watch.ts";
 import { releaseUnstarted } from "./faults/start.ts";
 import { findExternalChange, podNoticesOf } from "./interference.ts";
+import { watchMemory } from "./memory-watch.ts";
 import { awaitAgents } from "./network/await-agents.ts";
 import { pause } from "./pause.ts";
 import { PodWatch } from "./pod-watch.ts";
@@ -333,13 +334,15 @@ export class Run {
     const signal = AbortSignal.any([timer.signal, this.#over.signal]);
     const limitMs = runDeadlineMs(this.spec, startAtMs) - this.#dependencies.now();
     const late = pause(limitMs, signal);
+    const sampling = watchMemory(this.spec, this.#state.pods, startAtMs, { ...this.#dependencies, over: signal });
     await Promise.race([this.#allDone.promise, late]);
     timer.abort();
     if (!this.#endsEarly) await Promise.race([faults.done, sleep(faultGraceMs)]);
     this.#over.abort();
     await this.#secondStart?.ended;
     const logs = await endLogs();
-    const observed = await faults.end();
+    const memory = await sampling;
+    const observed = { ...(await faults.end()), ...(memory.length > 0 && { memory }) };
     const { signal: stopped } = this.#stopped;
     if (!this.#state.stopped) await this.#versions.examineStartFailure(stopped);
     const replays = this.#endsEarly || this.#problem ? undefined : await this.#versions.afterLoad(stopped);
