@@ -140,7 +140,7 @@ async function signersAfter(sealings: Sealing[], { reads = 1, prunedBelow = 0 } 
     () =>
     async (_, { height = 0 }) => {
       const result = height < prunedBelow ? null : { ...chain[height], transactions: [] };
-      return { status: 200, headers: {}, body: JSON.stringify({ jsonrpc: "2.0", id: 1, result }) };
+      return { kind: "answer", status: 200, body: JSON.stringify({ jsonrpc: "2.0", id: 1, result }) };
     };
   const reader = compileBlockReader({ ...evmRequests(), final: "head" }, respond, createSealReader());
   const readHead = () => reader.block({ pod: "node-0", group: "member", ordinal: 0, url: "" }, chain.length - 1);
