@@ -139,7 +139,7 @@ function experimentSchemaOf<D extends Definition>(definition: D, recorded = fals
       .optional()
       .meta({
         description:
-          "Longest time without a final block or a successful operation that is normal without a fault. Default: the maximum of an objective on finality_gap, gap or halt, and otherwise what the start of the run shows.",
+          "Longest time without a final block or a successful operation that is normal without a fault. Default: the maximum of an objective on such gaps, and otherwise what the start of the run shows.",
         examples: ["12s"],
       }),
     observe: observeSchema,

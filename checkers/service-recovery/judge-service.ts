@@ -1,6 +1,7 @@
 import type { AnalyzedRun } from "../../analysis/checkers/recorded-run.ts";
 import { formatCount, formatMs, plural } from "../../analysis/report/format.ts";
 import { longerFix, type PropertyFinding, reportOutcomes } from "../shared/liveness/findings.ts";
+import { limits } from "../shared/liveness/limits.ts";
 import { type Judged, totalOf } from "../shared/liveness/subject.ts";
 import { startOfEnd, type Timeline } from "../shared/liveness/timeline.ts";
 import type { OperationSubject } from "./subjects/operations.ts";
@@ -50,8 +51,13 @@ function evidenceOf(run: AnalyzedRun, timeline: Timeline, outcomes: Outcomes): P
       notChecked: `too little load followed the last fault to show whether ${untimed} recovered within \`recover\``,
     };
   const wholes = series.filter(({ pod, account }) => (pod ?? account) === undefined);
+  const lastMs = wholes.reduce(
+    (last, { seconds }) => Math.min(last, seconds.findLast(({ good }) => good > 0)?.lastDueMs ?? last),
+    timeline.nowMs,
+  );
+  const fromMs = Math.max(startOfEnd(timeline), lastMs - limits.windowMs);
   const { good, bad } = totalOf(
-    wholes.flatMap(({ seconds }) => seconds.filter(({ lastDueMs }) => lastDueMs >= startOfEnd(timeline))),
+    wholes.flatMap(({ seconds }) => seconds.filter(({ lastDueMs }) => lastDueMs >= fromMs)),
   );
   if (good === 0) return { unknown: { text: "no operation succeeded at the end of the run.", fix: longerFix } };
   const byPodCount = Map.groupBy(byOperation, ([, own]) => new Set(own.flatMap(({ pod }) => pod ?? [])).size);

@@ -97,8 +97,12 @@ function judgeReadiness(run: AnalyzedRun, context: ServiceContext): PropertyFind
     return { unknown: { text: "the state of the pods at the end is unknown.", fix: undisturbedFix } };
   const present = judgedPods(run.spec, pods);
   const containers = present.reduce((sum, record) => sum + record.containers.length, 0);
+  // A second start replaces a pod after the recovery phase, which must not hide what that phase found.
+  const { nowMs } = context.timeline;
+  const replaced = pods
+    .filter(({ goneAtMs }) => goneAtMs !== null && goneAtMs > nowMs)
+    .map((record) => ({ ...record, goneAtMs: null, containers: [] }));
+  const outcomes = readinessOutcomes([...present, ...replaced], context);
   const held = `${plural(containers, "container")} in ${plural(present.length, "pod")}`;
-  return (
-    reportOutcomes(run, context.timeline, readinessOutcomes(pods, context), { kind: "unready-container" }) ?? { held }
-  );
+  return reportOutcomes(run, context.timeline, outcomes, { kind: "unready-container" }) ?? { held };
 }

@@ -32,6 +32,7 @@ workload:
   phases: { warmup: 1s, measure: 22s }
 faults:
   - { at: 4s, kind: start, target: { ordinals: [3] } }
+waive: [readiness] # the copy that refuses to start is never ready for long
 objectives:
   - { log: "conflicting vote|non-deterministic signature", max: 0 } # two votes of one key in one round
   - { log: "found signature from the same key", min: 1 } # a pass needs the guard's refusal

@@ -1,4 +1,5 @@
 import { formatNames, formatTenths } from "../../../analysis/report/format.ts";
+import { secondStartsOf } from "../../../schema/results/upgrades.ts";
 import type { Endpoint } from "../../../schema/run/spec.ts";
 import { reportOutcomes } from "../../shared/liveness/findings.ts";
 import { never } from "../../shared/liveness/limits.ts";
@@ -67,6 +68,9 @@ function lagOf(
   const releases = faultReleaseTimes(run.faults, endpoint);
   // If the chain starts at a large initial height, the heights below it do not count as lag.
   const floor = run.all.startHeight === 0 ? run.startHeight : 0;
+  // The second start of an upgraded pod is no part of the experiment.
+  const restarts = secondStartsOf(run.upgrades.map(({ evidence }) => evidence));
+  const endMs = Math.min(run.all.endMs, ...restarts.map(({ fromMs }) => fromMs));
   let lag = 0;
   let catchUpMs = 0;
   let behindSinceMs = never;
@@ -75,9 +79,9 @@ function lagOf(
     catchUpMs = Math.max(catchUpMs, atMs - fromMs);
     behindSinceMs = never;
   };
-  for (let index = 0; index < timeline.length; index += 1) {
+  for (let index = 0; index < timeline.length && timeline.sampleAt(index).atMs < endMs; index += 1) {
     const { atMs, head } = timeline.sampleAt(index);
-    const untilMs = index + 1 < timeline.length ? timeline.sampleAt(index + 1).atMs : run.all.endMs;
+    const untilMs = Math.min(endMs, index + 1 < timeline.length ? timeline.sampleAt(index + 1).atMs : never);
     const dueMs = Math.max(run.measureFromMs, heads.reachedAtMs(head + 1) + slackMs);
     const isAtTop = hasRewound && run.timelines.every((other) => head >= other.at(untilMs - 1).head);
     if (dueMs > atMs || isAtTop) caughtUp(atMs);
@@ -85,7 +89,7 @@ function lagOf(
     behindSinceMs = Math.min(behindSinceMs, Math.max(atMs, dueMs));
     lag = Math.max(lag, heads.at(untilMs - slackMs) - Math.max(floor, head));
   }
-  caughtUp(run.all.endMs);
+  caughtUp(endMs);
   return { lag, catchUpMs };
 }
 

@@ -90,7 +90,7 @@ function reportSilence(
       const text = `the blocks name fewer validators than the network has members, and chain.validator failed at ${all.identityProblem}.`;
       return { unknown: { text, fix: "Correct chain.validator, or give a member that is no validator the weight 0." } };
     }
-    if (spec.faults.some(({ kind }) => kind === "request")) {
+    if (spec.faults.some((fault) => "request" in fault)) {
       const text = `${cause}, but a request may have changed the validator set, which the blocks do not show.`;
       return { unknown: { text, fix: "Add `validators` to chain.block, or `removes` to the request." } };
     }

@@ -147,8 +147,8 @@ function votesOf(
   // Once faster validators fill the certificates that had its vote at the start, no further vote may come.
   const own = new Set(seated.filter((block) => block.atMs < endOfStart(timeline) && hasVote(block)).map(certificateOf));
   const last = seated.findLast((block) => own.size === 0 || own.has(certificateOf(block)));
-  const mayBeIdle = last !== undefined && !hasVote(last) && !hasRoom(last);
-  return [{ duty: "sign", events, mayBeIdle, expectedShare: good === 0 ? limits.reliableShare : undefined }];
+  if (last !== undefined && !hasVote(last) && !hasRoom(last)) return [];
+  return [{ duty: "sign", events, expectedShare: good === 0 ? limits.reliableShare : undefined }];
 }
 
 /** A validator that should have a seat misses every block since it last took part. */

@@ -62,6 +62,7 @@ export function inclusionSubjects(transactions: readonly SentTransaction[], cont
     deadlineMs,
     normalGapMs: settings.normal?.blockGapMs,
     ignoredGaps: "ended",
+    mayBeIdle: !context.timeline.continuesLoad,
   });
   const acknowledged = transactions.filter(({ isAcknowledged }) => isAcknowledged);
   if (acknowledged.length === 0) return [];
@@ -73,7 +74,7 @@ export function inclusionSubjects(transactions: readonly SentTransaction[], cont
   const partsOf = (peers: string, parts: ReadonlyMap<string, SentTransaction[]>, isRare: boolean): Subject[] =>
     [...parts]
       .filter(([source, own]) => parts.size > 1 && source !== "" && (!isRare || totalOf(own).bad >= limits.repeats))
-      .map(([source, own]) => ({ ...subjectOf(source, own), peers, mayBeIdle: isRare }));
+      .map(([source, own]) => ({ ...subjectOf(source, own), peers, ...(isRare && { mayBeIdle: true }) }));
   const removed = context.spec.endpoints.flatMap((pod) => (pod.removed ? pod.ordinal : []));
   const byMember = Map.groupBy(acknowledged, ({ member }) => (removed.includes(member) ? -1 : member));
   const byAccount = Map.groupBy(tried, ({ account }) => (account === undefined ? "" : ` of the account ${account}`));

@@ -43,7 +43,12 @@ function blockEvents({ observed, heads, timeline, settings, spec }: ChainContext
     // A few transactions may all have been rejected, and a chain that has made no block may only be slow.
     const hasWork = rows === 0 || laterTransactions >= limits.repeats;
     const isOverdue = hasWork && (rounds.length > 1 || settings.recoverMs !== undefined);
-    return dueMs === never ? [] : [dueMs, ...(isOverdue ? [timeline.nowMs] : [])].map(waitingEvent);
+    // A transaction that has failed no longer waits for a block.
+    const isWaiting = data.intended_us.some(
+      (us, row) => row < rows && us / 1000 > fromMs && data.acknowledged[row] === 1,
+    );
+    const waitedToMs = isWaiting ? timeline.nowMs : (sentMs.at(-1) ?? timeline.nowMs);
+    return dueMs === never ? [] : [dueMs, ...(isOverdue ? [waitedToMs] : [])].map(waitingEvent);
   });
 }
 

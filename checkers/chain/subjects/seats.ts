@@ -89,7 +89,7 @@ function seatingFromBlocks(read: readonly SignedBlock[], context: ChainContext):
     seats = lists.get(validators) ?? (hasNewcomer ? weights : seats);
     return { ...block, seats };
   });
-  const mayRemove = spec.faults.some(({ kind }) => kind === "request");
+  const mayRemove = spec.faults.some((fault) => "request" in fault);
   const stateOf = (name: string) => {
     if (seats.has(name)) return "seated";
     const formerSize = blocks.findLast((block) => block.seats.has(name))?.validators?.length ?? 0;

@@ -1,7 +1,6 @@
 /** The subjects of `leadership`. A follower that never rejoins serves no operation anyway, so only its role shows that. */
 import { judgeRecovery } from "../../shared/liveness/rule.ts";
 import { doneEvent, failedEvent, type Judged } from "../../shared/liveness/subject.ts";
-import { deadlineOf } from "../../shared/liveness/timeline.ts";
 import type { LeaderPoll } from "../observations.ts";
 import type { ServiceContext } from "./context.ts";
 
@@ -16,9 +15,6 @@ export function leaderIn({ leaders }: LeaderPoll): string | undefined {
 
 export function leadershipOutcomes(polls: readonly LeaderPoll[], { settings, timeline }: ServiceContext): Judged[] {
   const agreed = polls.map(leaderIn);
-  // The members are not asked during the load, so a missing leader may date from the first fault.
-  const sinceMs = Math.max(timeline.faultsToMs, timeline.loadToMs);
-  const backOffMs = Number.isFinite(timeline.faultsToMs) ? Math.max(0, deadlineOf(timeline, 0, 0) - sinceMs) : 0;
   const subjects = Object.entries(polls.at(-1)?.leaders ?? {}).map(([pod, named]) => {
     const events = polls.map(({ atMs, leaders }, index) =>
       (leaders[pod] === agreed[index] ? doneEvent : failedEvent)(atMs),
@@ -29,7 +25,7 @@ export function leadershipOutcomes(polls: readonly LeaderPoll[], { settings, tim
       absence: named === null ? `${pod} named no leader` : `${pod} followed ${named} instead of ${agreed.at(-1)}`,
       goodEvents: `answers of ${pod} named the common leader`,
       events,
-      deadlineMs: settings.outageMs + backOffMs,
+      deadlineMs: settings.outageMs,
       hasNoUsualGaps: true,
     };
   });

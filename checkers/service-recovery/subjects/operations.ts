@@ -27,10 +27,11 @@ export function operationOutcomes(observed: RecoveryObservations, context: Servi
   return [...Map.groupBy(series, ({ operation }) => operation).values()].flatMap((own) => {
     const whole = own.find(({ pod, account }) => (pod ?? account) === undefined);
     if (whole === undefined || hasNeverWorked(whole, timeline)) return [];
-    if (!timeline.continuesLoad) return judge([whole]);
     const pods = seriesOfPods(whole, own, targetsEndpoints, context);
     const needed = neededPods(pods, timeline);
     const atPods = judge(pods).sort(bySeverity);
+    // An earlier version did not steer its load, so a pod without a success proves nothing.
+    if (!timeline.continuesLoad) return [...judge([whole]), ...atPods.filter(({ state }) => state === "held")];
     // Any pod may take over an operation that only some pods serve, so all are tried until enough of them work.
     const best = atPods.slice(pods.length - needed);
     const isOpen = best[0]?.state === "pending";
@@ -72,7 +73,10 @@ function subjectOf(series: OperationSeries, context: ServiceContext): OperationS
     isStrict: true,
     waitsForBlocks: spec.chain?.operations.includes(operation) === true,
   };
-  if (pod !== undefined) return { ...subject, peers: operation, target: { operation, context: { endpoint: pod } } };
+  // The few transactions at one pod would make the chain's own pauses look longer.
+  const gaps = subject.waitsForBlocks && ({ ignoredGaps: "ended" } as const);
+  if (pod !== undefined)
+    return { ...subject, ...gaps, peers: operation, target: { operation, context: { endpoint: pod } } };
   if (account !== undefined) {
     const mayBeIdle = seconds.at(-1)?.lastDoneMs !== undefined;
     return { ...subject, mayBeIdle, ignoredGaps: "ended", target: { operation, context: { account } } };

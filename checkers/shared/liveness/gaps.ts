@@ -5,6 +5,8 @@ import { held, type Outcome, type Subject, type WorkEvent } from "./subject.ts";
 import { deadlineOf, endOfStart, isUndisturbed, type Timeline } from "./timeline.ts";
 
 export interface Gap {
+  /** The time of the last success before the gap. */
+  readonly workedMs: number;
   readonly fromMs: number;
   /** Infinity if the gap is still open. */
   readonly toMs: number;
@@ -33,7 +35,7 @@ export function gapsOf(events: readonly WorkEvent[]): Gap[] {
       if (doneMs === never && (failures === 0 || failures >= limits.repeats)) last.provedToMs = dueMs;
     } else {
       const fromMs = Math.max(dueMs, last?.toMs ?? dueMs);
-      gaps.push({ fromMs, toMs, provedToMs: doneMs === never ? fromMs : toMs });
+      gaps.push({ workedMs: last?.toMs ?? -never, fromMs, toMs, provedToMs: doneMs === never ? fromMs : toMs });
       failures = bad;
     }
   });
@@ -61,12 +63,28 @@ export function usualGapsOf(gaps: readonly Gap[], timeline: Timeline): UsualGaps
   const spacingMs = median(first.map(({ fromMs }, index) => fromMs - (first[index - 1]?.fromMs ?? fromMs)));
   const ordinaryMs = Math.max(limits.minInterruptionMs, spreadMs, 2 * spacingMs);
   const atStart = calm.filter(({ fromMs }) => fromMs + ordinaryMs / 2 < endOfStart(timeline));
-  const longestMs = Math.max(typicalMs, ...atStart.map(lengthOf));
+  const longestMs = Math.max(typicalMs, ...[...atStart, ...pausesOfDesign(calm, ordinaryMs, timeline)].map(lengthOf));
   return { longestMs, limitMs: Math.max(ordinaryMs, limits.pauseMargin * longestMs) };
 }
 
+/**
+ * The start can fall between two pauses of a rhythm. It did if the first pause came before any fault and no later than
+ * the next ones follow each other, and if the subject works for most of the time.
+ */
+function pausesOfDesign(calm: readonly Gap[], ordinaryMs: number, { loadFromMs, faultsFromMs }: Timeline): Gap[] {
+  const pauses = calm.filter((gap) => lengthOf(gap) > ordinaryMs && gap.workedMs > -never).slice(0, limits.repeats);
+  const [first] = pauses;
+  if (first === undefined || first.toMs > faultsFromMs || pauses.length < limits.repeats) return [];
+  const neededMs = Math.max(
+    first.workedMs - loadFromMs - ordinaryMs,
+    ...pauses.map(({ workedMs, toMs }) => toMs - workedMs),
+  );
+  return pauses.slice(1).every(({ workedMs }, index) => workedMs - (pauses[index]?.toMs ?? never) > neededMs)
+    ? [first]
+    : [];
+}
+
 export function judgeGaps(subject: Subject, all: readonly Gap[], usual: UsualGaps, timeline: Timeline): Outcome[] {
-  if (subject.ignoredGaps === "all") return [];
   const gaps = all.filter(({ toMs }) => toMs > timeline.faultsToMs);
   const allowed = { ...usual, limitMs: Math.max(usual.limitMs, subject.normalGapMs ?? 0) };
   return [
@@ -82,7 +100,7 @@ function judgeLastGap(subject: Subject, gap: Gap, usual: UsualGaps, timeline: Ti
   const toMs = Math.max(fromMs, gap.provedToMs);
   const finding = { kind: "gap", fromMs, toMs, usualMs: usual.longestMs } as const;
   const waitMs = Math.max(subject.deadlineMs, subject.normalGapMs ?? 0, limits.repeats * usual.limitMs);
-  const untilMs = deadlineOf(timeline, gap.fromMs, waitMs);
+  const untilMs = Math.max(fromMs + waitMs, deadlineOf(timeline, gap.workedMs, waitMs));
   if (toMs >= untilMs) return { state: "violated", finding };
   const isUnusual = (timeline.continuesLoad ? timeline.nowMs : toMs) - gap.fromMs > usual.limitMs;
   return gap.toMs === never && isUnusual ? { state: "pending", finding, untilMs } : held;
@@ -125,7 +143,7 @@ function judgeInterruptions(subject: Subject, gaps: readonly Gap[], usual: Usual
     usualMs: usual.longestMs,
   } as const;
   const lasts = last.toMs >= Math.max(loadToMs, first.fromMs + subject.deadlineMs);
-  return lasts && streak.length >= limits.repeats
+  return lasts && streak.length >= limits.repeats + Number(last.toMs > workedMs)
     ? { state: "violated", finding }
     : { state: "pending", finding, untilMs };
 }

@@ -17,7 +17,7 @@ export const bySeverity = (one: Outcome, other: Outcome): number => severities[o
 /** Returns the outcome of each subject. */
 export function judgeRecovery<One extends Subject>(subjects: readonly One[], timeline: Timeline): Judged<One>[] {
   const measured = subjects.map((subject) => {
-    const gaps = gapsOf(subject.events);
+    const gaps = subject.ignoredGaps === "all" ? [] : gapsOf(subject.events);
     return {
       subject,
       gaps,

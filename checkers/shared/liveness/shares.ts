@@ -32,7 +32,10 @@ function standardOf({ expectedShare, isStrict }: Subject, own: Counts, peers: Co
     return { usual: expectedShare, least, start: none };
   }
   const usual = cautiousShare(own);
-  const least = Math.max(limits.keptShare * usual, isStrict ? 1 - 2 * (1 - usual) - limits.strictShare : 0);
+  const least = Math.max(
+    limits.keptShare * usual,
+    isStrict ? usual - own.bad / Math.max(1, own.good + own.bad) - limits.strictShare : 0,
+  );
   const ofPeers = { usual: cautiousShare(peers), least: limits.keptShare * cautiousShare(peers), start: peers };
   return ofPeers.least > least ? ofPeers : { usual, least, start: own };
 }
@@ -93,7 +96,8 @@ export function judgeShare(subject: Subject, own: Counts, peers: Counts, timelin
     subject.mayBeIdle ||
     !timeline.continuesLoad ||
     waitedMs >= (limits.phaseDeadlines / 2) * Math.min(subject.deadlineMs, limits.settleMs);
-  if (hasAllEvidence && !isSuspect) return held;
+  const isNew = start.bad === 0 && chance < limits.proofLevel && timeline.continuesLoad && !subject.mayBeIdle;
+  if (hasAllEvidence && !isSuspect && !isNew) return held;
   const workedMs = subject.events.findLast(({ dueMs, good }) => dueMs < fromMs && good > 0)?.dueMs ?? -never;
   const untilMs = Math.max(fromMs + subject.deadlineMs, deadlineOf(timeline, workedMs, subject.deadlineMs));
   const finding = { kind: "share", fromMs, toMs, end: counts, start, isFromPeers: start === peers } as const;

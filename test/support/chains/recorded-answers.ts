@@ -129,7 +129,14 @@ async function runChainChecker(readersAt: ReadersAt) {
   const clock = new VirtualClock();
   const spec = specOf(3, 0);
   spec.chain.operations = [];
-  spec.chain.allowsSilence = true;
-  const recordings = await recordLoad(spec, clock, readersAt(clock).blocks, 1, () => ({ transaction: "", ok: true }));
-  return await judgeRecordings(spec, recordings, { faults: [], objectives: [], waive: ["participation"] });
+  const conditions = { faults: [], objectives: [], waive: ["participation"] };
+  const recordings = await recordLoad(
+    spec,
+    clock,
+    readersAt(clock).blocks,
+    1,
+    () => ({ transaction: "", ok: true }),
+    conditions,
+  );
+  return await judgeRecordings(spec, recordings, conditions);
 }

@@ -27,6 +27,8 @@ export interface ChainDesign extends CommonDesign {
   readonly epochBlocks: number;
   /** The time without blocks at the end of an epoch. Short epochs skip it, so that it takes at most a fifth of the time. */
   readonly pauseMs: number;
+  /** If true, pauses take up to two fifths of the time, provided that the run shows this rhythm undisturbed. */
+  readonly pausesOften?: boolean;
   /** With `depth`, clients count the confirmations. With `trailing` and `epoch`, the members report a final height. */
   readonly finality: "immediate" | "depth" | "trailing" | "epoch";
   readonly depth: number;
@@ -88,6 +90,7 @@ const chains: fc.Arbitrary<ChainDesign> = fc.record({
   crashEmptiesMempool: fc.boolean(),
   prunes: fc.constantFrom(false, false, true),
   blocksBeforeLoad: fc.integer({ min: 1, max: 200 }),
+  pausesOften: fc.boolean(),
 });
 
 const stores: fc.Arbitrary<StoreDesign> = fc.record({

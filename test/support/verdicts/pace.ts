@@ -56,6 +56,13 @@ export function eventIntervalMs(timeline: Timeline, { subject, member }: Damage)
   }[subject];
 }
 
+/** Returns the shortest time for which a chain works between two pauses. */
+export function workBetweenPausesMs({ outages, damage }: Timeline, design: ChainDesign): number {
+  const { pausesOften, intervals, blocks, pauseMs, blockMs } = design;
+  const showsRhythm = intervals === "regular" && blocks === "always" && outages.length === 0 && damage === null;
+  return pausesOften && showsRhythm ? 1.5 * (pauseMs + blockMs) : 4 * pauseMs;
+}
+
 /** Returns the number of blocks by which the run's upgrade delays finality. */
 export function addedDepth(timeline: Timeline): number {
   const { design } = timeline;

@@ -1,5 +1,5 @@
 /** Decides from the construction of a scenario alone whether its network is sound, damaged, or a matter of opinion. */
-import { longestRoundMs, namesSigners, showsProposals } from "./designs.ts";
+import { longestRoundMs, namesSigners, showsProposals, showsVotes } from "./designs.ts";
 import {
   backOffMs,
   eventIntervalMs,
@@ -14,12 +14,13 @@ import { type Damage, hasPeers, loadFromMs, type Timeline } from "./timeline.ts"
 
 /** The cases in which users may disagree about the right verdict. They are counted, but not judged. */
 export const opinions = {
-  moderate: "The subject keeps between half and nine tenths of its former share.",
+  moderate:
+    "The subject keeps between half and nine tenths of its former share, except for a fifth or more of an operation that had succeeded 100 times and never failed.",
   slight:
     "It keeps over nine tenths, but gets worse, stops for 5 s, fails requests, loses transactions or becomes unready.",
   brief: "Its interruptions or its lag stay under 5 s, five of its usual intervals, or twice a pause of the design.",
   early: "Partial damage of a subject without peers begins, or a fault does, before 10 s and ten events of load.",
-  late: "Less than 10 s, ten events or one period of undisturbed load follow the onset. Permanent damage needs three events, and nothing if it precedes the load or outlasts a fault.",
+  late: "Less than 10 s, ten events or one period of undisturbed load follow the onset. Permanent damage needs three events, for votes in regular blocks without the 10 s, and nothing if it precedes the load or outlasts a fault.",
   slow: "The network may need longer than `recover`, but not twice as long, or a member syncs for over 10 s without `recover`.",
   unseen: "By design, a working validator neither proposes nor has its votes in any block.",
 } as const;
@@ -31,6 +32,7 @@ export const isOpinion = (label: Truth | Opinion): label is Opinion => label in 
 const keptShare = { damagedBelow: 0.5, soundAbove: 0.9 };
 const noticeable = { ms: 5_000, intervals: 5, pauses: 2 };
 const enoughLoad = { ms: 10_000, events: 10, eventsIfPermanent: 3 };
+const provenOperation = { events: 100, damagedUpTo: 0.8 };
 const usualSyncMs = 10_000;
 
 export function truthOf(timeline: Timeline): Truth | Opinion {
@@ -76,9 +78,32 @@ function severityOf(timeline: Timeline, damage: Damage): Truth | Opinion {
   }
   // A lag that grows without bound is damage, although its subject may do most of its work.
   if (isGrowingLag(damage)) return (1 - kept) * (loadToMs - damage.fromMs) >= noticeableMs ? "damaged" : "brief";
-  if (kept >= keptShare.damagedBelow) return "moderate";
+  if (kept >= keptShare.damagedBelow && !failsProvenOperation(timeline, damage)) return "moderate";
   return hitsSingleEvents(damage) || interruptionMs(damage) >= noticeableMs ? "damaged" : "brief";
 }
+
+function failsProvenOperation(timeline: Timeline, damage: Damage): boolean {
+  const { design, outages } = timeline;
+  const normalMs = Math.min(damage.fromMs, ...outages.map(({ fromMs }) => fromMs)) - loadFromMs;
+  const events = normalMs / eventIntervalMs(timeline, damage) / timeline.experiment.workers;
+  const isReliable = design.rejectedShare === 0 && events >= provenOperation.events;
+  return (
+    damage.subject === "operation" &&
+    damage.pattern === "share" &&
+    damage.kept <= provenOperation.damagedUpTo &&
+    isReliable
+  );
+}
+
+/** Returns true if every block interval shows whether the damaged validator votes. */
+const showsEveryVote = ({ design }: Timeline, { subject }: Damage): boolean =>
+  (subject === "votes" || subject === "validator") &&
+  design.kind === "chain" &&
+  showsVotes(design) &&
+  design.names !== "committee" &&
+  design.intervals === "regular" &&
+  design.blocks === "always" &&
+  design.pauseMs === 0;
 
 function whyLoadHides(timeline: Timeline, damage: Damage): Opinion | undefined {
   const { outages, loadToMs } = timeline;
@@ -87,7 +112,8 @@ function whyLoadHides(timeline: Timeline, damage: Damage): Opinion | undefined {
   const neededMs = Math.max(enoughLoad.ms, events * eventIntervalMs(timeline, damage));
   if (pattern === "permanent") {
     const isToBeChecked = fromMs < loadFromMs || outages.some(({ readyAtMs }) => fromMs <= readyAtMs);
-    return isToBeChecked || loadToMs - fromMs >= neededMs ? undefined : "late";
+    const shownMs = showsEveryVote(timeline, damage) ? 1_000 + events * eventIntervalMs(timeline, damage) : neededMs;
+    return isToBeChecked || loadToMs - fromMs >= Math.min(shownMs, neededMs) ? undefined : "late";
   }
   const normalToMs = Math.min(fromMs, ...outages.map((outage) => outage.fromMs));
   if (!hasPeers(subject) && normalToMs - loadFromMs < neededMs) return "early";

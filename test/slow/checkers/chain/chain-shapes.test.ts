@@ -93,14 +93,14 @@ describe("heights without a block", () => {
   });
 });
 
-test("with finality by depth, the last transactions of an idle chain are not lost and have a finite latency", async () => {
+test("with finality by depth, the load continues until the last transactions of a chain without empty blocks are final", async () => {
   const { verdict, texts, metrics } = await judgeShape(
     { ...plainShape, hasEmptyBlocks: false, depth: 3 },
     undefined,
     1,
   );
   expect(verdict).toBe("pass");
-  expect(texts.inclusion).toContain("none was lost; 6 are in the last blocks of an idle chain");
+  expect(texts.inclusion).toContain("none was lost");
   expect(metrics["send.finality.max"]).toBeLessThan(3_000);
 });
 

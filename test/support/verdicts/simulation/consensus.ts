@@ -1,5 +1,6 @@
 import type { Random } from "../../../../workloads/core/random.ts";
 import { type ChainDesign, longestRandomInterval } from "../designs.ts";
+import { workBetweenPausesMs } from "../pace.ts";
 import { isUpgraded, type Member, weightOf } from "../timeline.ts";
 import type { World } from "./world.ts";
 
@@ -37,7 +38,7 @@ export class Consensus {
     this.#random = world.newRandom();
     const lastMs = world.nowMs - design.blockMs * this.#random.next();
     for (let age = design.blocksBeforeLoad; age >= 0; age -= 1) this.#propose(lastMs - age * design.blockMs);
-    this.#resumedAtMs = world.nowMs - 4 * design.pauseMs * this.#random.next();
+    this.#resumedAtMs = world.nowMs - workBetweenPausesMs(world.timeline, design) * this.#random.next();
     world.at(lastMs + design.blockMs, () => this.#runRound());
   }
 
@@ -61,7 +62,11 @@ export class Consensus {
 
   #pauseAtEpoch(nowMs: number): number {
     const { pauseMs, epochBlocks } = this.#design;
-    if (this.blocks.length % epochBlocks !== 0 || nowMs - this.#resumedAtMs < 4 * pauseMs) return 0;
+    if (
+      this.blocks.length % epochBlocks !== 0 ||
+      nowMs - this.#resumedAtMs < workBetweenPausesMs(this.#world.timeline, this.#design)
+    )
+      return 0;
     this.#resumedAtMs = nowMs + pauseMs;
     return pauseMs;
   }

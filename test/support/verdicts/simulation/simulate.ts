@@ -91,7 +91,11 @@ async function startWorker(spec: RunSpec, worker: number, { world, program, cond
       system: program.queries,
       checkers: registeredBuiltInCheckers(),
       connector,
-      conductor: { status: () => conductor.status(), progress: (report) => conductor.progress(worker, report) },
+      conductor: {
+        reachSecondStart: () => conductor.reachSecondStart(),
+        status: () => conductor.status(),
+        progress: (report) => conductor.progress(worker, report),
+      },
       machine: quietMachine(world, idle.resolve),
       startAtMs: loadFromMs,
       stop: runEnded.signal,

@@ -77,5 +77,7 @@ test("a container that is not ready when the run ends, but only for some seconds
   };
   await makeRunFolder(folder, { ...shortRun, editConductor });
   const { summary } = await analyseRun(folder);
-  expect(summary.reasons).toMatchObject([{ text: expect.stringMatching(/^Container kv of kv-2 was not ready when/) }]);
+  expect(summary.reasons).toMatchObject([
+    { text: expect.stringMatching(/^Container kv of kv-2 was not ready for 6.3 s/) },
+  ]);
 });

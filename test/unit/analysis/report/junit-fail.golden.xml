@@ -55,7 +55,7 @@
 <testcase name="durability: Acknowledged writes are kept" classname="kv properties" time="0"><system-out>held: 322 of 322 acknowledged writes were read back</system-out></testcase>
 <testcase name="convergence: No member lacks writes that others have" classname="kv properties" time="0"><system-out>held: 322 keys were compared at 3 members</system-out></testcase>
 <testcase name="linearizability: Reads and writes are linearizable" classname="kv properties" time="0"><system-out>held: 878 operations on 878 keys were checked</system-out></testcase>
-<testcase name="service: Operations succeed at the end as they did at the start" classname="kv properties" time="0"><system-out>held: 200 of the last 200 succeeded (put, get at 3 pods)</system-out></testcase>
+<testcase name="service: Operations succeed at the end as they did at the start" classname="kv properties" time="0"><system-out>held: 300 of the last 300 succeeded (put, get at 3 pods)</system-out></testcase>
 <testcase name="readiness: Every container is ready at the end" classname="kv properties" time="0"><system-out>held: 3 containers in 3 pods</system-out></testcase>
 </testsuite>
 </testsuites>

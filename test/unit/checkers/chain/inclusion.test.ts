@@ -19,7 +19,7 @@ test("empty blocks are no progress for acknowledged transactions, even if an obj
   });
   expect([verdict, texts.recovery]).toEqual([
     "fail",
-    expect.stringMatching(/^no transaction reached the chain for 30.8 s, against 1 s at the start/),
+    expect.stringMatching(/^no transaction reached the chain for 32.8 s, against 1 s at the start/),
   ]);
 });
 

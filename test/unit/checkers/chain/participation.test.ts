@@ -14,7 +14,12 @@ const signedBy = (signers: string[], height: number): BlockValidators => ({
 const judge = (validatorsIn: NonNullable<SimulatedChain["validatorsIn"]>, changes: Partial<SimulatedChain> = {}) =>
   judgeSimulated(plainChain({ blockMs: 250, validatorsIn, ...changes }));
 const v3FallsSilent = (height: number) => signedBy(height < changeAt ? all : without("v3"), height);
-const request = { kind: "request", actedAtMs: 5_000, answers: [{ pod: "member-0", atMs: 5_100, ok: true, text: "" }] };
+const request = {
+  kind: "request",
+  request: {},
+  actedAtMs: 5_000,
+  answers: [{ pod: "member-0", atMs: 5_100, ok: true, text: "" }],
+};
 const withRequest = { faults: [request] } as Partial<SimulatedChain>;
 
 test("a chain whose blocks name no validators has no such property, and says so", async () => {

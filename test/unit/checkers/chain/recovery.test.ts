@@ -29,7 +29,7 @@ describe("the recovery property is violated", () => {
 
   test("by a halt that outlasts its fault", async () => {
     const { texts } = await judgeSimulated(halting(5_000, Infinity, { faults: [partition(5_000, 9_000)] }));
-    expect(texts.recovery).toContain("no block became final for 34 s after the last fault");
+    expect(texts.recovery).toContain("no block became final for 36 s after the last fault");
   });
 
   test("by a halt of a chain that receives no transactions", async () => {
@@ -47,7 +47,7 @@ describe("the recovery property is violated", () => {
       judgeSimulated(halting(5_000, 22_000, { faults: [partition(5_000, 7_000)], ...(recover && { recover }) }));
     expect((await slow()).texts.recovery).toContain("a block became final 16 s after the last fault");
     expect((await slow(20_000)).verdict).toBe("pass");
-    expect((await slow(10_000)).texts.recovery).toContain("11 s after the last fault, and `recover` allows 10 s");
+    expect((await slow(10_000)).texts.recovery).toContain("13 s after the last fault, and `recover` allows 10 s");
   });
 
   test("by a halt, even if members restart after the load and then report a higher block that was produced before the halt", async () => {

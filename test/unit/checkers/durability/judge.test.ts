@@ -29,7 +29,7 @@ test("the evidence of a passing run states how many writes, keys, members and op
     { name: "durability", state: "held", text: expect.stringMatching(/^(\d+) of \1 acknowledged writes were read/) },
     { name: "convergence", state: "held", text: expect.stringMatching(/^\d+ keys were compared at 3 members$/) },
     { name: "linearizability", state: "held", text: expect.stringMatching(/^\d+ operations on \d+ keys were/) },
-    { name: "service", state: "held", text: expect.stringMatching(/^(\d+) of the last \1 succeeded/) },
+    { name: "service", state: "held", text: expect.stringMatching(/^([\d,]+) of the last \1 succeeded/) },
     { name: "readiness", state: "held", text: "3 containers in 3 pods" },
   ]);
 });

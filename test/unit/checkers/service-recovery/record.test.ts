@@ -146,7 +146,7 @@ describe("an account whose last transaction timed out", () => {
 
 describe("a container that is not ready when the load ends", () => {
   test.each([
-    ["after a fault", faultMs, "container validator of member-1 was not ready for 61.6 s after the last fault"],
+    ["after a fault", faultMs, "container validator of member-1 was not ready for 66 s after the last fault"],
     ["without a fault", null, "container validator of member-1 was not ready for 62.6 s"],
   ])("fails the run if it stays so for a minute (%s)", async (_, fault, readiness) => {
     const result = await judgeService({ fault, unready: { from: 11_000, to: forever } });

@@ -10,7 +10,7 @@ test.each([
   expect(confidenceBounds(count, total)).toEqual({ low: expect.closeTo(low, 4), high: expect.closeTo(high, 4) });
 });
 
-test("the tables count the verdicts by truth, the errors of unlisted kinds and the matters of opinion", () => {
+test("the tables count the verdicts by truth, the wrong verdicts and the matters of opinion", () => {
   const judged = drawCases(1, 10).cases.map(
     (one): JudgedCase => ({
       ...one,
@@ -22,6 +22,6 @@ test("the tables count the verdicts by truth, the errors of unlisted kinds and t
   );
   const text = renderTables(judged, ["sound", "late", "late"]);
   expect(text).toContain("| sound | 10 | 0: 0.0 % (0.0–30.8) | 10: 100.0 % (69.2–100.0) | 0: 0.0 % (0.0–30.8) | 3 s |");
-  expect(text).toContain("| not listed | pass or fail | 10 |");
+  expect(text).toContain(" | sound | fail | ");
   expect(text).toContain("| late | 2 |");
 });

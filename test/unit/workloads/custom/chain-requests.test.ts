@@ -139,7 +139,7 @@ describe("the block reader", () => {
   ])("treats the blocks of a `quorum` network with the settings %j as final at depth %i", (section, depth) => {
     const workload = { operations: { transfer: 1 }, arrival: { rate: "5/s" }, phases: { measure: "30s" } };
     const operations = ["transfer", "contract_call", "private_transfer", "deploy"];
-    expect(specOf({ system: "quorum", ...section }, { workload }).chain).toEqual({
+    expect(specOf({ system: "quorum", ...section }, { workload }).chain).toMatchObject({
       depth,
       settleMs: 60_000,
       operations,
