@@ -51,15 +51,22 @@ export function judge(run: AnalyzedRun): BuiltInJudgement {
 function judgeSubjects(run: AnalyzedRun): Record<string, PropertyFinding> {
   const { spec, experiment, conductor, faults } = run;
   const settings = { ...recoverySettingsOf(experiment, systemOf(experiment.network)), ...spec.recovery };
-  const times = { ...loadTimesOf(spec, run.startAtMs), ...faultTimesOf(faults, conductor.members?.pods) };
+  const times = loadTimesOf(spec, run.startAtMs);
   const doneAtMs = Math.max(...conductor.workers.map((worker) => worker.doneAtMs ?? 0));
   const continuesLoad = run.workers.every(({ result }) => result.recovery !== undefined);
-  const at = (nowMs = doneAtMs) => ({ spec, settings, faults, timeline: { ...times, nowMs, continuesLoad } });
+  const checkedAtMs = Math.max(...run.workers.map(({ result }) => result.recovery?.checkedAtMs ?? doneAtMs));
+  const faultTimes = faultTimesOf(faults, conductor.members?.pods, checkedAtMs);
+  const at = (nowMs = doneAtMs) => ({
+    spec,
+    settings,
+    faults,
+    timeline: { ...times, ...faultTimes, nowMs, continuesLoad },
+  });
   const workers = run.workers.map((worker, index) => {
     const observed = observationsSchema.parse(run.observations[index]);
     return { ...observed, series: observed.series ?? seriesOfEvents(worker, times), phase: worker.result.recovery };
   });
-  const context = at(Math.max(...workers.map(({ phase }) => phase?.checkedAtMs ?? doneAtMs)));
+  const context = at(checkedAtMs);
   const { timeline } = context;
   const operations = workers.flatMap((worker) => operationOutcomes(worker, at(worker.phase?.settledMs)));
   const findings: Record<string, PropertyFinding> = {

@@ -138,7 +138,7 @@ function memberStatesOf(status: RunStatus, spec: RunSpec) {
 }
 
 /** Names what the recovery phase waits for. After its deadline, a subject stays pending until chance is ruled out. */
-function describeWait({ name, others, leftMs }: NonNullable<LiveView["waitsFor"]>): string {
+export function describeWait({ name, others, leftMs }: NonNullable<LiveView["waitsFor"]>): string {
   const time = leftMs > 0 ? `${Math.ceil(leftMs / 1000)} s left` : "collecting more evidence";
   return `recovery phase · waiting for ${name}${others > 0 ? ` and ${others} more` : ""} · ${time}`;
 }

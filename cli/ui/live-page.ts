@@ -22,7 +22,7 @@ import { formatNameList } from "../../schema/errors.ts";
 import type { Summary } from "../../schema/results/summary.ts";
 import type { RunStatus } from "../../schema/run/conductor-api.ts";
 import type { RunSpec } from "../../schema/run/spec.ts";
-import { type LiveView, liveView, smoothRates } from "../terminal/live.ts";
+import { describeWait, type LiveView, liveView, smoothRates } from "../terminal/live.ts";
 import type { JournalProgress, JournalReader } from "./follow-journal.ts";
 import { RenderThrottle } from "./render-throttle.ts";
 
@@ -109,9 +109,9 @@ function renderHeader(
   const left = view === undefined ? 0 : Math.ceil((view.totalMs - view.elapsedMs) / 1000);
   return html`<header>${origin}<h1>${isLoading ? upperFirst(view.phase) : view === undefined ? "Deploying" : "Judging"}</h1>
 ${
-  isLoading
+  isLoading && view.waitsFor === undefined
     ? html`<p><progress max="${view.totalMs}" value="${view.elapsedMs}" aria-label="Load sent so far"></progress> ${Math.floor(view.elapsedMs / 1000)} of ${view.totalMs / 1000} s, ${left} s left</p>`
-    : html`<p class="lead">${upperFirst(doing)}</p>`
+    : html`<p class="lead">${upperFirst(view?.waitsFor ? describeWait(view.waitsFor) : doing)}</p>`
 }</header>`;
 }
 

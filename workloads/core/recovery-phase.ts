@@ -71,10 +71,12 @@ export class RecoveryPhase {
         if (sending === undefined && isNeeded && !isMeasuring && !defersLoad) {
           await this.#hooks.beforeLoad?.();
           this.#sender = new RecoveryLoad(this.#hooks.plan, this.#worker.connector, clock, this.#hooks.completed);
-          sending = this.#sender.load.run();
+        }
+        if (this.#sender !== undefined) {
+          this.#sender.targets = last.pending.flatMap(({ target }) => target ?? []);
+          sending ??= this.#sender.load.run();
           sending.catch(() => ended.abort()); // The error is thrown where the load is awaited.
         }
-        if (this.#sender) this.#sender.targets = last.pending.flatMap(({ target }) => target ?? []);
         await this.#pause(last.tookMs);
         await this.#readStatus();
         if (last.pending.length > 0) last = await this.#check();

@@ -16,7 +16,7 @@ export function lastCheckOf(
   const { lastCheck, endMs, validatorSets } = observed;
   const { atMs: nowMs = endMs, settledMs = endMs, rows = {}, setHeight } = lastCheck ?? {};
   const tables = subjectTables.map((name) => [name, { ...observed[name], rows: rows[name] ?? observed[name].rows }]);
-  const times = { ...loadTimesOf(spec, startAtMs), ...faultTimesOf(faults, conductor?.members?.pods) };
+  const times = { ...loadTimesOf(spec, startAtMs), ...faultTimesOf(faults, conductor?.members?.pods, lastCheck?.atMs) };
   return contextOf({
     spec,
     chain: { ...chainSettingsOf(experiment, system), ...spec.chain },

@@ -203,7 +203,7 @@ class ChainRecorder implements BuiltInRecorder {
     const final = network.highest("final");
     const hasReached = (member: MemberWatch): boolean =>
       member.state === "ok" &&
-      member.head >= Math.max(goal.peak, Math.min(goal.head, head)) &&
+      member.head >= Math.max(goal.peak, member.head === member.final ? 0 : Math.min(goal.head, head)) &&
       (depth > 0 || member.final >= Math.max(goal.peak, Math.min(goal.final, final)));
     const isAtPeak = depth > 0 || final >= network.peak;
     return (

@@ -32,7 +32,12 @@ export function memberSubjects(context: ChainContext): MemberSubject[] {
       ({ atMs, height }) =>
         height >= (observed.startHeight ?? 0) && height <= top && isFollowedInDetail(timeline, atMs),
     );
-    return pods.map(({ endpoint, samples }) => {
+    // A member that serves only final blocks has no head of its own.
+    const judged =
+      kind === kinds.at(-1)
+        ? pods
+        : pods.filter(({ samples }) => 2 * samples.filter(({ head, final }) => head > final).length > samples.length);
+    return judged.map(({ endpoint, samples }) => {
       const events = arrivalsOf(due, samples, kind);
       const last = samples.at(-1);
       const isAtTop = (last?.[kind] ?? -1) >= top;

@@ -46,7 +46,10 @@ const lengthOf = ({ fromMs, toMs }: Gap): number => toMs - fromMs;
 const meanOf = (values: readonly number[]): number => values.reduce((sum, value) => sum + value, 0) / values.length;
 
 export function usualGapsOf(gaps: readonly Gap[], timeline: Timeline): UsualGaps {
-  const calm = gaps.filter(({ fromMs, toMs }) => toMs < never && isUndisturbed(timeline, fromMs, toMs));
+  // A gap that has only just ended may be the damage itself, even if it began at the start.
+  const calm = gaps.filter(
+    ({ fromMs, toMs }) => timeline.nowMs - toMs >= toMs - fromMs && isUndisturbed(timeline, fromMs, toMs),
+  );
   if (calm.length === 0) return { longestMs: undefined, limitMs: limits.minInterruptionMs };
   const first = calm.slice(0, limits.sampleSize);
   const typicalMs = median(first.map(lengthOf));

@@ -88,7 +88,7 @@ export function judgeShare(subject: Subject, own: Counts, peers: Counts, timelin
   const isSuspect = Math.max(chance, luckAtStart) < limits.suspicionLevel;
   // A lucky start easily explains a small decline, but hardly a large one.
   const isLarge = end.good < limits.keptShare * usual * (end.good + end.bad);
-  const isProved = isSuspect && Math.max(chance, isLarge ? 0 : luckAtStart) < limits.proofLevel;
+  const isProved = isSuspect && chance < limits.proofLevel && (isLarge || luckAtStart < limits.suspicionLevel ** 2);
   // Among many subjects, one is always behind by chance. One that was normal is therefore doubted only with a proof.
   if (wasNormalAtEnd && !isProved) return held;
   const waitedMs = timeline.nowMs - Math.max(timeline.loadToMs, timeline.faultsToMs);

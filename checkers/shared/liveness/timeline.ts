@@ -16,6 +16,8 @@ export interface Timeline extends LoadTimes {
   readonly faultsFromMs: number;
   /** The end of the last one. It is minus infinity if there is none, and infinity if the end was not observed. */
   readonly faultsToMs: number;
+  /** True if a new version is not ready yet. It may be migrating its data. */
+  readonly isMigrating: boolean;
   /** The end of the observations. */
   readonly nowMs: number;
   /** False for a run of a version without a recovery phase, which cannot have the evidence that this phase collects. */
@@ -27,8 +29,17 @@ export const loadTimesOf = ({ phases }: Pick<RunSpec, "phases">, loadFromMs: num
   loadToMs: loadFromMs + phases.warmupMs + phases.measureMs,
 });
 
-/** @param pods The records of the pods. Only those of unready pods are needed. */
-export function faultTimesOf(faults: readonly FaultEvidence[], pods: readonly PodRecord[] = []) {
+/**
+ * Returns the times of the faults as they were known at `nowMs`.
+ *
+ * @param pods The records of the pods. Only those of unready pods are needed.
+ */
+export function faultTimesOf(evidence: readonly FaultEvidence[], pods: readonly PodRecord[] = [], nowMs = never) {
+  const faults = evidence.map((fault) => ({
+    ...fault,
+    members: fault.members.map((member) => ((member.readyAtMs ?? 0) > nowMs ? { ...member, readyAtMs: null } : member)),
+  }));
+  const upgraded = faults.flatMap(({ image, members }) => (image === undefined ? [] : members));
   const createdAtMs = new Map(pods.map(({ uid, seenAtMs }) => [uid, seenAtMs]));
   const endsMs = faults.flatMap((fault) => {
     const fromMs = startOfFault(fault);
@@ -39,6 +50,7 @@ export function faultTimesOf(faults: readonly FaultEvidence[], pods: readonly Po
   return {
     faultsFromMs: Math.min(...faults.flatMap((fault) => startOfFault(fault) ?? [])),
     faultsToMs: Math.max(...endsMs),
+    isMigrating: upgraded.some(({ readyAtMs, startFailure }) => readyAtMs === null && startFailure === undefined),
   };
 }
 
@@ -62,9 +74,13 @@ export const isFollowedInDetail = ({ loadFromMs, loadToMs }: LoadTimes, atMs: nu
  * Returns the time by which a subject that stopped working must work again. Protocols double their timeouts during an
  * outage, so the deadline grows with the time for which the faults stopped the subject.
  */
-export function deadlineOf({ faultsFromMs, faultsToMs }: Timeline, stoppedMs: number, waitMs: number): number {
+export function deadlineOf(
+  { faultsFromMs, faultsToMs, isMigrating }: Timeline,
+  stoppedMs: number,
+  waitMs: number,
+): number {
   const outageMs = Math.max(0, faultsToMs - Math.max(stoppedMs, faultsFromMs));
-  return Math.max(stoppedMs, faultsToMs) + outageMs + Math.max(waitMs, outageMs);
+  return Math.max(stoppedMs, faultsToMs) + outageMs + Math.max(waitMs, outageMs) + (isMigrating ? limits.settleMs : 0);
 }
 
 /** An action that never ends, such as an upgrade whose new version hangs, does nothing after its last step. */

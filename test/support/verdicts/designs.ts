@@ -42,6 +42,8 @@ export interface ChainDesign extends CommonDesign {
   readonly reportsIdentity: boolean;
   readonly acknowledges: "from mempool" | "in block";
   readonly crashEmptiesMempool: boolean;
+  /** If true, the farthest member serves only the blocks up to the final height that the members report. */
+  readonly hasFinalOnlyMember?: boolean;
   readonly prunes: boolean;
   readonly blocksBeforeLoad: number;
 }
@@ -91,6 +93,7 @@ const chains: fc.Arbitrary<ChainDesign> = fc.record({
   prunes: fc.constantFrom(false, false, true),
   blocksBeforeLoad: fc.integer({ min: 1, max: 200 }),
   pausesOften: fc.boolean(),
+  hasFinalOnlyMember: fc.constantFrom(false, false, false, true),
 });
 
 const stores: fc.Arbitrary<StoreDesign> = fc.record({

@@ -145,6 +145,12 @@ describe("the standard scenarios", () => {
     await expect(check("kv", {}, { skip: ["no-fault"] })).rejects.toThrow("--skip");
   });
 
+  test("take the usual gap from the run without a fault, unless the experiment states one", async () => {
+    const settings = { scenario: "split", gap: "1400ms" };
+    expect((await check("cometbft")).experimentWith(settings).experiment.usualGap).toBe(1_400);
+    expect((await check("cometbft", { usualGap: "9s" })).experimentWith(settings).experiment.usualGap).toBe(9_000);
+  });
+
   test("are written as files that extend the experiment and load as the same run", async () => {
     const folder = await temporaryFolder();
     const study = await check("cometbft", { "network.image": "node:2" }, { only: ["split"], scale: 2 });

@@ -80,8 +80,13 @@ const validatorOf = ({ ordinal }: Member): string => `validator-${ordinal}`;
 
 function blockReaderOf(world: World, design: ChainDesign, consensus: Consensus): BlockReader {
   const reach = (endpoint: Endpoint) => query(world, endpoint, queryTimeoutMs);
-  const headOf = (member: Member): number => consensus.heightAt(world.seenUntilMs(member));
-  const finalOf = (member: Member): number => consensus.blocks[headOf(member) - 1]?.final ?? 0;
+  const { members, damage } = world.timeline;
+  // The truth about a damaged member assumes that each of its blocks can be observed.
+  const servesOnlyFinal = (member: Member) =>
+    design.hasFinalOnlyMember && reportsFinal(design) && member === members.at(-1) && member !== damage?.member;
+  const latestOf = (member: Member): number => consensus.heightAt(world.seenUntilMs(member));
+  const finalOf = (member: Member): number => consensus.blocks[latestOf(member) - 1]?.final ?? 0;
+  const headOf = (member: Member): number => (servesOnlyFinal(member) ? finalOf(member) : latestOf(member));
   const namesValidators = design.names !== "none";
   const blockOf = (member: Member, height: number): Block => {
     const block = consensus.blocks[height - 1];

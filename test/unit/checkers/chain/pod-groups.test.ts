@@ -37,6 +37,16 @@ test("a stuck full node fails the run and is named in the violation", async () =
   expect(violations).toMatchObject([{ kind: "stuck-member", cause: "member-rpc-0 never caught up" }]);
 });
 
+test.each([3, 8])(
+  "a load balancer without peers fails the run if one of its backends stays at height %i",
+  async (height) => {
+    const { violations } = await judgeWith((ordinal, head, ms) =>
+      ordinal === 4 && Math.floor(ms / 200) % 5 === 2 ? { head: Math.min(head, height) } : {},
+    );
+    expect(violations).toContainEqual(expect.objectContaining({ cause: "member-rpc-0 never caught up" }));
+  },
+);
+
 test("a full node with conflicting final blocks is named in a forked-chain violation", async () => {
   const { violations } = await judgeWith((ordinal) => (ordinal === 4 ? { branch: { name: "other", from: 11 } } : {}));
   expect(violations).toMatchObject([{ kind: "forked-chain", text: expect.stringContaining("but member-rpc-0") }]);

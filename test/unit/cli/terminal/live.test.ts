@@ -116,6 +116,12 @@ describe("the live view", () => {
     expect(liveView(runStatus, spec).phase).toBe(phase);
   });
 
+  test("names the subject that the recovery phase waits for, and the time left", () => {
+    const recovery = { waitsFor: { name: "kv-2", untilMs: startAtMs + 81_000, others: 1 } };
+    const view = liveView(status({ atMs: 40_000, workers: [{}, { progress: { ...working, recovery } }] }), spec);
+    expect(describeLive(view)).toBe("recovery phase · waiting for kv-2 and 1 more · 41 s left");
+  });
+
   test("sums the counters of all workers, and shows the highest p99 latency", () => {
     const view = liveView(status(), spec);
     expect(view).toMatchObject({ offered: 6_020, completed: 6_000, failed: 4, inFlight: 20, ratePerSecond: 300 });

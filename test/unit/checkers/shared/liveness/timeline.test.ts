@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { faultTimesOf } from "../../../../../checkers/shared/liveness/timeline.ts";
+import { deadlineOf, faultTimesOf, type Timeline } from "../../../../../checkers/shared/liveness/timeline.ts";
 import type { FaultEvidence } from "../../../../../schema/run/spec.ts";
 
 test.each([
@@ -13,3 +13,10 @@ test.each([
     expect(faultTimesOf([fault as FaultEvidence]).faultsToMs).toBe(toMs);
   },
 );
+
+test("a new version that is not ready yet gets another minute, because it may be migrating its data", () => {
+  const upgrade = { kind: "upgrade", image: "node:2", actedAtMs: 0, members: [{ goneAtMs: 0, readyAtMs: 90_000 }] };
+  const deadlineAt = (nowMs: number) =>
+    deadlineOf(faultTimesOf([upgrade as FaultEvidence], [], nowMs) as Timeline, nowMs, 60_000) - nowMs;
+  expect([deadlineAt(1_000), deadlineAt(100_000)]).toEqual([120_000, 60_000]);
+});
