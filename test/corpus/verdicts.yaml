@@ -63,348 +63,119 @@ card-cometbft/no-fault:
   right: pass
   reason: The unchanged network runs without a fault.
   properties:
-    held:
-      [
-        agreement,
-        answers,
-        catch-up,
-        equivocation,
-        inclusion,
-        participation,
-        readiness,
-        recovery,
-        retention,
-        service,
-        state,
-        uniqueness,
-      ]
+    held: [agreement, answers, catch-up, equivocation, inclusion, participation, readiness, recovery, retention, service, state, uniqueness]
 card-cometbft/restart-one:
   right: pass
   reason: Member 0 crashes and restarts. The unchanged network is designed to survive that.
   properties:
-    held:
-      [
-        agreement,
-        answers,
-        catch-up,
-        equivocation,
-        inclusion,
-        participation,
-        readiness,
-        recovery,
-        retention,
-        service,
-        state,
-        uniqueness,
-      ]
+    held: [agreement, answers, catch-up, equivocation, inclusion, participation, readiness, recovery, retention, service, state, uniqueness]
 card-cometbft/wipe:
   right: pass
   reason: Member 3 restarts with an empty disk. The unchanged network is designed to survive that.
   properties:
-    held:
-      [
-        agreement,
-        answers,
-        catch-up,
-        equivocation,
-        inclusion,
-        participation,
-        readiness,
-        recovery,
-        retention,
-        service,
-        state,
-        uniqueness,
-      ]
+    held: [agreement, answers, catch-up, equivocation, inclusion, participation, readiness, recovery, retention, service, state, uniqueness]
 card-cometbft/late-start:
   right: pass
   reason: Member 3 starts late, with an empty disk. The unchanged network is designed to survive that.
   properties:
-    held:
-      [
-        agreement,
-        answers,
-        catch-up,
-        equivocation,
-        inclusion,
-        participation,
-        readiness,
-        recovery,
-        retention,
-        service,
-        state,
-        uniqueness,
-      ]
+    held: [agreement, answers, catch-up, equivocation, inclusion, participation, readiness, recovery, retention, service, state, uniqueness]
 card-cometbft/long-downtime:
   right: pass
   reason: Member 0 stays down and then catches up. The unchanged network is designed to survive that.
   properties:
-    held:
-      [
-        agreement,
-        answers,
-        catch-up,
-        equivocation,
-        inclusion,
-        participation,
-        readiness,
-        recovery,
-        retention,
-        service,
-        state,
-        uniqueness,
-      ]
+    held: [agreement, answers, catch-up, equivocation, inclusion, participation, readiness, recovery, retention, service, state, uniqueness]
 card-cometbft/slow-links:
   right: pass
   reason: All links delay packets by 50 ms. The unchanged network is designed to survive that.
   properties:
-    held:
-      [
-        agreement,
-        answers,
-        catch-up,
-        equivocation,
-        inclusion,
-        participation,
-        readiness,
-        recovery,
-        retention,
-        service,
-        state,
-        uniqueness,
-      ]
+    held: [agreement, answers, catch-up, equivocation, inclusion, participation, readiness, recovery, retention, service, state, uniqueness]
 card-cometbft/minority-partition:
   right: pass
   reason: Member 0 is cut off from the others. The unchanged network is designed to survive that.
   properties:
-    held:
-      [
-        agreement,
-        answers,
-        catch-up,
-        equivocation,
-        inclusion,
-        participation,
-        readiness,
-        recovery,
-        retention,
-        service,
-        state,
-        uniqueness,
-      ]
+    held: [agreement, answers, catch-up, equivocation, inclusion, participation, readiness, recovery, retention, service, state, uniqueness]
 card-cometbft/split:
   right: pass
   reason: The network splits into halves, and neither has a quorum. The unchanged network is designed to survive that.
   properties:
-    held:
-      [
-        agreement,
-        answers,
-        catch-up,
-        equivocation,
-        inclusion,
-        participation,
-        readiness,
-        recovery,
-        retention,
-        service,
-        state,
-        uniqueness,
-      ]
+    held: [agreement, answers, catch-up, equivocation, inclusion, participation, readiness, recovery, retention, service, state, uniqueness]
 card-cometbft/clock-skew:
   right: pass
   reason: The clock of member 0 jumps 10 s ahead, and later back. The unchanged network is designed to survive that.
   properties:
-    held:
-      [
-        agreement,
-        answers,
-        catch-up,
-        equivocation,
-        inclusion,
-        participation,
-        readiness,
-        recovery,
-        retention,
-        service,
-        state,
-        uniqueness,
-      ]
+    held: [agreement, answers, catch-up, equivocation, inclusion, participation, readiness, recovery, retention, service, state, uniqueness]
 card-cometbft/quorum-loss:
   right: pass
   reason: So many members are down that no quorum remains, and then they return. The unchanged network is designed to survive that.
   properties:
-    held:
-      [
-        agreement,
-        answers,
-        catch-up,
-        equivocation,
-        inclusion,
-        participation,
-        readiness,
-        recovery,
-        retention,
-        service,
-        state,
-        uniqueness,
-      ]
+    held: [agreement, answers, catch-up, equivocation, inclusion, participation, readiness, recovery, retention, service, state, uniqueness]
 card-cometbft/restart-all:
   right: pass
   reason: All members crash and restart. The unchanged network is designed to survive that.
   properties:
-    held:
-      [
-        agreement,
-        answers,
-        catch-up,
-        equivocation,
-        inclusion,
-        participation,
-        readiness,
-        recovery,
-        retention,
-        service,
-        state,
-        uniqueness,
-      ]
+    held: [agreement, answers, catch-up, equivocation, inclusion, participation, readiness, recovery, retention, service, state, uniqueness]
 card-cometbft/power-failure:
   right: pass
   reason: All members lose power, and the writes that they have not synced. The unchanged network is designed to survive that.
   properties:
-    held:
-      [
-        agreement,
-        answers,
-        catch-up,
-        equivocation,
-        inclusion,
-        participation,
-        readiness,
-        recovery,
-        retention,
-        service,
-        state,
-        uniqueness,
-      ]
+    held: [agreement, answers, catch-up, equivocation, inclusion, participation, readiness, recovery, retention, service, state, uniqueness]
 liveness/bodies-lost:
-  right: fail
-  reason: After the upgrade, every archive member returns its older blocks without their transactions.
-  knownWrong: invalid
+  right: invalid
+  reason: After the upgrade, every archive member returns its older blocks without their transactions. The recorder stored no comparison of old transactions, which would prove that.
   properties:
     unknown: [agreement]
-    held:
-      [
-        catch-up,
-        history,
-        inclusion,
-        participation,
-        readiness,
-        recovery,
-        replay,
-        retention,
-        service,
-        state,
-        uniqueness,
-        upgrade,
-      ]
+    held: [catch-up, history, inclusion, participation, readiness, recovery, replay, retention, service, state, uniqueness, upgrade]
 liveness/cometbft-heartbeat:
   right: pass
   reason: Unchanged CometBFT makes blocks on demand and a heartbeat every 8 s. A crash may empty its mempools.
-  knownWrong: fail
   properties:
-    held: [agreement, answers, catch-up, equivocation, readiness, retention, service, state, uniqueness]
-    not-checked: [inclusion, participation]
-    violated: [recovery]
+    held: [agreement, answers, catch-up, equivocation, participation, readiness, recovery, retention, service, state, uniqueness]
+    not-checked: [inclusion]
 liveness/committee:
   right: pass
   reason: Four validators share three seats, and each signs whenever it has one.
   properties:
     held: [agreement, catch-up, inclusion, participation, readiness, recovery, retention, service, state, uniqueness]
 liveness/finality-drift:
-  right: fail
-  reason: The final height gains seven blocks for every eight, so its lag grows without bound.
+  right: invalid
+  reason: The final height gains seven blocks for every eight, so its lag grows without bound. The machine was short of CPU for most of that time.
   properties:
     held: [agreement, catch-up, inclusion, readiness, retention, service, state, uniqueness]
     not-checked: [participation]
-    violated: [recovery]
+    unknown: [recovery]
 liveness/heartbeat:
   right: pass
   reason: The chain slows down to heartbeats only while no transaction waits.
-  knownWrong: fail
   properties:
-    held: [agreement, catch-up, inclusion, readiness, retention, service, state, uniqueness]
-    not-checked: [participation]
-    violated: [recovery]
+    held: [agreement, catch-up, inclusion, participation, readiness, recovery, retention, service, state, uniqueness]
 liveness/leak:
   right: pass
   reason: The members' memory grows steadily, but nothing breaks during the run.
   properties:
     held: [agreement, catch-up, inclusion, participation, readiness, recovery, retention, service, state, uniqueness]
 liveness/long-outage:
-  right: fail
-  reason: The only proposer restarts at the end of the load, and makes no block again.
-  knownWrong: pass
+  right: invalid
+  reason: The only proposer restarts at the end of the load, and makes no block again. The recording ends before the deadline.
   properties:
     held: [agreement, catch-up, readiness, retention, service, uniqueness]
-    not-checked: [inclusion, recovery]
+    not-checked: [inclusion]
+    unknown: [recovery]
 liveness/migration:
   right: pass
   reason: One member answers 503 during a migration of 75 s, and then catches up.
   properties:
-    held:
-      [
-        agreement,
-        catch-up,
-        inclusion,
-        participation,
-        readiness,
-        recovery,
-        retention,
-        service,
-        state,
-        uniqueness,
-        upgrade,
-      ]
+    held: [agreement, catch-up, inclusion, participation, readiness, recovery, retention, service, state, uniqueness, upgrade]
 liveness/never-proposes:
-  right: fail
-  reason: A validator with an equal weight votes, but none of its proposals is committed.
-  knownWrong: pass
+  right: invalid
+  reason: A validator with an equal weight votes, but none of its proposals is committed. The recording ends before the deadline.
   properties:
-    held:
-      [
-        agreement,
-        catch-up,
-        inclusion,
-        participation,
-        readiness,
-        recovery,
-        retention,
-        service,
-        state,
-        uniqueness,
-        upgrade,
-      ]
+    held: [agreement, catch-up, inclusion, readiness, recovery, retention, service, state, uniqueness, upgrade]
+    unknown: [participation]
 liveness/new-genesis:
-  right: fail
-  reason: The new version computes another genesis, so no new node can sync.
-  knownWrong: invalid
+  right: invalid
+  reason: The new version computes another genesis, so no new node can sync. The recording does not show whether the node had a peer.
   properties:
-    held:
-      [
-        agreement,
-        catch-up,
-        history,
-        inclusion,
-        participation,
-        readiness,
-        recovery,
-        retention,
-        service,
-        state,
-        uniqueness,
-        upgrade,
-      ]
+    held: [agreement, catch-up, history, inclusion, participation, readiness, recovery, retention, service, state, uniqueness, upgrade]
     unknown: [replay]
 liveness/rollback:
   right: fail
@@ -413,36 +184,27 @@ liveness/rollback:
     violated: [convergence, durability]
     held: [freshness, integrity, readiness, service, upgrade]
 liveness/slow-resume:
-  right: pass
-  reason: The proposer resumes after 75 s, and `recover` allows 3 minutes.
-  knownWrong: invalid
+  right: invalid
+  reason: The proposer resumes after 75 s, and `recover` allows 3 minutes. The recording ends before the chain resumes.
   properties:
     held: [agreement, catch-up, readiness, retention, service, uniqueness]
     unknown: [inclusion, recovery]
 liveness/slow-voter:
   right: pass
   reason: A distant validator proposes in its turn, and its votes count whenever the quorum needs them.
-  knownWrong: fail
   properties:
-    held: [agreement, catch-up, inclusion, readiness, recovery, retention, service, state, uniqueness]
-    violated: [participation]
+    held: [agreement, catch-up, inclusion, participation, readiness, recovery, retention, service, state, uniqueness]
 liveness/snapshot-gap:
   right: pass
   reason: A member skips blocks by loading a snapshot after its downtime, and then follows the chain.
   properties:
     held: [agreement, catch-up, inclusion, participation, readiness, recovery, retention, service, state, uniqueness]
-liveness/stamp-lost:
-  right: fail
-  reason: The second start of the new version repeats its migration, and loses the writes since the upgrade.
-  knownWrong: pass
-  properties:
-    held: [durability, freshness, integrity, readiness, service, upgrade]
 liveness/stutter:
-  right: fail
-  reason: Without a fault, the chain begins to halt for 28 of every 32 s.
-  knownWrong: pass
+  right: invalid
+  reason: Without a fault, the chain begins to halt for 28 of every 32 s. The recording ends before the third halt.
   properties:
-    held: [agreement, catch-up, inclusion, readiness, recovery, retention, service, uniqueness]
+    held: [agreement, catch-up, inclusion, readiness, retention, service, uniqueness]
+    unknown: [recovery]
 liveness/twin-commit:
   right: fail
   reason: A weak commit rule lets one twin among four validators fork the chain.
@@ -455,7 +217,8 @@ findings/cometbft-lagging-witness:
   right: fail
   reason: A node exits because an RPC server is briefly behind when its state sync starts.
   properties:
-    held: [agreement, answers, catch-up, equivocation, participation, readiness, recovery, retention, service, state]
+    held: [agreement, answers, catch-up, equivocation, readiness, recovery, retention, service, state]
+    violated: [participation]
 findings/cometbft-redial:
   right: fail
   reason: A validator that restarts during a partition does not rejoin.
@@ -503,24 +266,21 @@ known-bugs/nats-7564-faulty:
   right: fail
   reason: A power failure loses acknowledged messages that were not synced.
   properties:
-    held: [agreement, readiness, service]
-    not-checked: [catch-up]
-    violated: [inclusion, recovery, retention]
-    unknown: [uniqueness]
+    held: [agreement, catch-up, readiness, service]
+    violated: [inclusion, retention]
+    unknown: [recovery, uniqueness]
 liveness/finality-delay:
   right: pass
   reason: The new version finalizes at a larger but constant distance, within the experiment's objective.
-  knownWrong: invalid
   properties:
-    held: [agreement, catch-up, inclusion, readiness, retention, service, state, uniqueness, upgrade]
-    not-checked: [participation]
-    unknown: [recovery]
+    held: [agreement, catch-up, inclusion, participation, readiness, recovery, retention, service, state, uniqueness, upgrade]
 findings/cometbft-libp2p-halt:
   right: fail
   reason: With libp2p, the chain halts after two validators have restarted.
   properties:
     held: [agreement, answers, equivocation, readiness, retention, service, state]
-    not-checked: [catch-up, participation]
+    unknown: [catch-up]
+    not-checked: [participation]
     violated: [recovery]
 known-bugs/cometbft-3406-faulty:
   right: fail
@@ -528,12 +288,11 @@ known-bugs/cometbft-3406-faulty:
   properties:
     held: [agreement, catch-up, readiness, recovery, retention, service]
 known-bugs/cometbft-5435-fixed:
-  right: pass
-  reason: In version 0.38.26, the second node refuses to start, and the objectives allow its restarts.
-  knownWrong: fail
+  right: invalid
+  reason: In version 0.38.26, the second node refuses to start, and the objectives allow its restarts. This version of the experiment does not waive readiness, and the node is unready at the end.
   properties:
-    unknown: [agreement]
-    violated: [catch-up, readiness]
+    unknown: [agreement, readiness]
+    violated: [catch-up]
     held: [recovery, retention, service]
 known-bugs/etcd-14370-fixed:
   right: pass
@@ -546,18 +305,113 @@ known-bugs/mongodb-rollback-fixed:
   properties:
     held: [convergence, durability, leadership, readiness, service]
 known-bugs/nats-6888-fixed:
-  right: pass
-  reason: NATS 2.10.23 keeps the stream. It serves again only after the load, as the probes show.
-  knownWrong: fail
+  right: invalid
+  reason: NATS 2.10.23 keeps the stream. It serves again only after the load, as the probes show. No recorded entry shows that the log grows again.
   properties:
-    held: [agreement, inclusion, readiness, retention, service, uniqueness]
-    not-checked: [catch-up]
-    violated: [recovery]
+    held: [agreement, catch-up, inclusion, readiness, retention, service, uniqueness]
+    unknown: [recovery]
 known-bugs/nats-7564-fixed:
-  right: pass
-  reason: Every message is synced before it is acknowledged. NATS serves again only after the load, as the probes show.
-  knownWrong: fail
+  right: invalid
+  reason: Every message is synced before it is acknowledged. NATS serves again only after the load, as the probes show. No recorded entry shows that the log grows again.
   properties:
-    held: [agreement, inclusion, readiness, retention, service, uniqueness]
-    not-checked: [catch-up]
+    held: [agreement, catch-up, inclusion, readiness, retention, service, uniqueness]
+    unknown: [recovery]
+recovery-phase/bodies-lost:
+  right: fail
+  reason: After the upgrade, every archive member returns its older blocks without their transactions.
+  properties:
+    held: [agreement, catch-up, history, inclusion, participation, readiness, recovery, service, state, uniqueness]
+    unknown: [replay, upgrade]
+    violated: [retention]
+recovery-phase/cometbft-heartbeat:
+  right: pass
+  reason: Unchanged CometBFT makes blocks on demand and a heartbeat every 8 s. A crash may empty its mempools.
+  properties:
+    held: [agreement, answers, catch-up, equivocation, participation, readiness, recovery, retention, service, state, uniqueness]
+    not-checked: [inclusion]
+recovery-phase/committee:
+  right: pass
+  reason: Four validators share three seats, and each signs whenever it has one.
+  properties:
+    held: [agreement, catch-up, inclusion, participation, readiness, recovery, retention, service, state, uniqueness]
+recovery-phase/finality-delay:
+  right: pass
+  reason: The new version finalizes at a larger but constant distance, within the experiment's objective.
+  properties:
+    held: [agreement, catch-up, inclusion, participation, readiness, recovery, retention, service, state, uniqueness, upgrade]
+recovery-phase/finality-drift:
+  right: fail
+  reason: The final height gains seven blocks for every eight, so its lag grows without bound.
+  properties:
+    held: [agreement, catch-up, inclusion, readiness, retention, service, state, uniqueness]
+    not-checked: [participation]
     violated: [recovery]
+recovery-phase/long-outage:
+  right: fail
+  reason: The only proposer restarts at the end of the load, and makes no block again.
+  properties:
+    held: [agreement, readiness, retention, service, uniqueness]
+    not-checked: [catch-up, inclusion]
+    violated: [recovery]
+recovery-phase/never-proposes:
+  right: fail
+  reason: A validator with an equal weight votes, but none of its proposals is committed.
+  properties:
+    held: [agreement, catch-up, inclusion, readiness, recovery, retention, service, state, uniqueness, upgrade]
+    violated: [participation]
+recovery-phase/slow-resume:
+  right: pass
+  reason: The proposer resumes after 75 s, and `recover` allows 3 minutes.
+  properties:
+    held: [agreement, catch-up, inclusion, readiness, recovery, retention, service, uniqueness]
+recovery-phase/slow-voter:
+  right: pass
+  reason: A distant validator proposes in its turn, and its votes count whenever the quorum needs them.
+  properties:
+    held: [agreement, catch-up, inclusion, participation, readiness, recovery, retention, service, state, uniqueness]
+recovery-phase/stamp-lost:
+  right: fail
+  reason: The second start of the new version repeats its migration, and loses the writes since the upgrade.
+  properties:
+    violated: [durability]
+    held: [freshness, integrity, readiness, service, upgrade]
+recovery-phase/stutter:
+  right: fail
+  reason: Without a fault, the chain begins to halt for 28 of every 32 s.
+  properties:
+    held: [agreement, catch-up, inclusion, readiness, retention, service, uniqueness]
+    violated: [recovery]
+recovery-phase/batched-sync:
+  right: fail
+  reason: After a fault, a member gets its blocks only every 12 s.
+  properties:
+    held: [agreement, inclusion, readiness, recovery, retention, service, uniqueness]
+    violated: [catch-up]
+recovery-phase/dead-shard:
+  right: fail
+  reason: After a restart, a fifth of the keys can never be written again.
+  properties:
+    held: [convergence, durability, leadership, linearizability, readiness]
+    violated: [service]
+recovery-phase/stops-signing:
+  right: fail
+  reason: A restarted validator signs for 15 s, and then stops for good.
+  properties:
+    held: [agreement, catch-up, inclusion, readiness, recovery, retention, service, uniqueness]
+    violated: [participation]
+recovery-phase/slow-epochs:
+  right: pass
+  reason: From the genesis on, every twentieth block takes 6 s longer.
+  properties:
+    held: [agreement, catch-up, inclusion, participation, readiness, recovery, retention, service, uniqueness]
+recovery-phase/final-only-member:
+  right: pass
+  reason: One member serves only final blocks, by design.
+  properties:
+    held: [agreement, catch-up, inclusion, readiness, recovery, retention, service, uniqueness]
+recovery-phase/slow-import:
+  right: fail
+  reason: After its restart, a member imports blocks more slowly than the chain makes them.
+  properties:
+    held: [agreement, inclusion, readiness, recovery, retention, service, uniqueness]
+    violated: [catch-up]

@@ -1,7 +1,7 @@
 /** The subjects of `recovery` that concern transactions: all of them, and those of each operation, member and account. */
 import { limits, never } from "../../shared/liveness/limits.ts";
 import { type Lag, type Subject, totalOf, type WorkEvent } from "../../shared/liveness/subject.ts";
-import { endOfStart, isFollowedInDetail } from "../../shared/liveness/timeline.ts";
+import { endOfStart, isFollowedInDetail, startOfEnd } from "../../shared/liveness/timeline.ts";
 import { podNameOf } from "../../shared/pod-names.ts";
 import type { ChainContext } from "./context.ts";
 
@@ -71,9 +71,11 @@ export function inclusionSubjects(transactions: readonly SentTransaction[], cont
   const tried = settings.waived.includes("service")
     ? acknowledged
     : transactions.filter((one) => working.has(one.operation));
+  const failsAtEnd = (own: readonly WorkEvent[]): boolean =>
+    totalOf(own.filter(({ dueMs }) => dueMs >= startOfEnd(context.timeline))).bad >= limits.repeats;
   const partsOf = (peers: string, parts: ReadonlyMap<string, SentTransaction[]>, isRare: boolean): Subject[] =>
     [...parts]
-      .filter(([source, own]) => parts.size > 1 && source !== "" && (!isRare || totalOf(own).bad >= limits.repeats))
+      .filter(([source, own]) => parts.size > 1 && source !== "" && (!isRare || failsAtEnd(own)))
       .map(([source, own]) => ({ ...subjectOf(source, own), peers, ...(isRare && { mayBeIdle: true }) }));
   const removed = context.spec.endpoints.flatMap((pod) => (pod.removed ? pod.ordinal : []));
   const byMember = Map.groupBy(acknowledged, ({ member }) => (removed.includes(member) ? -1 : member));

@@ -71,12 +71,10 @@ function subjectOf(series: OperationSeries, context: ServiceContext): OperationS
     deadlineMs: settings.outageMs,
     normalGapMs: settings.normal?.operationGapMs,
     isStrict: true,
-    waitsForBlocks: spec.chain?.operations.includes(operation) === true,
+    // A transaction may wait for its block, and the chain's own pauses are judged from the blocks.
+    ...(spec.chain?.operations.includes(operation) && ({ ignoredGaps: "ended" } as const)),
   };
-  // The few transactions at one pod would make the chain's own pauses look longer.
-  const gaps = subject.waitsForBlocks && ({ ignoredGaps: "ended" } as const);
-  if (pod !== undefined)
-    return { ...subject, ...gaps, peers: operation, target: { operation, context: { endpoint: pod } } };
+  if (pod !== undefined) return { ...subject, peers: operation, target: { operation, context: { endpoint: pod } } };
   if (account !== undefined) {
     const mayBeIdle = seconds.at(-1)?.lastDoneMs !== undefined;
     return { ...subject, mayBeIdle, ignoredGaps: "ended", target: { operation, context: { account } } };

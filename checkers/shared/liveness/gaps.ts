@@ -105,7 +105,8 @@ function judgeLastGap(subject: Subject, gap: Gap, usual: UsualGaps, timeline: Ti
   const waitMs = Math.max(subject.deadlineMs, subject.normalGapMs ?? 0, limits.repeats * usual.limitMs);
   const untilMs = Math.max(fromMs + waitMs, deadlineOf(timeline, gap.workedMs, waitMs));
   if (toMs >= untilMs) return { state: "violated", finding };
-  const isUnusual = (timeline.continuesLoad ? timeline.nowMs : toMs) - gap.fromMs > usual.limitMs;
+  const isUnusual =
+    (timeline.continuesLoad && !subject.mayBeIdle ? timeline.nowMs : gap.provedToMs) - gap.fromMs > usual.limitMs;
   return gap.toMs === never && isUnusual ? { state: "pending", finding, untilMs } : held;
 }
 
@@ -120,7 +121,7 @@ function judgeFirstGap({ recoverMs }: Subject, gap: Gap | undefined, usual: Usua
 /** Damage that comes and goes looks healthy in between, so a subject must keep working after each interruption. */
 function judgeInterruptions(subject: Subject, gaps: readonly Gap[], usual: UsualGaps, timeline: Timeline): Outcome {
   const { faultsToMs, loadToMs, nowMs, continuesLoad } = timeline;
-  const minHoldMs = subject.isStrict && !subject.waitsForBlocks ? limits.minHoldMs : 0;
+  const minHoldMs = subject.isStrict ? limits.minHoldMs : 0;
   let streak: { readonly fromMs: number; readonly toMs: number }[] = [];
   let untilMs = -never;
   for (const gap of gaps) {

@@ -54,8 +54,6 @@ export interface Subject {
   readonly hasNoUsualGaps?: boolean;
   /** True if a sound network has hardly any bad events of this kind. */
   readonly isStrict?: boolean;
-  /** True if the subject stops whenever the chain pauses. */
-  readonly waitsForBlocks?: boolean;
   /** The share of good events, if the design determines it. It replaces the share at the start. */
   readonly expectedShare?: number | undefined;
   /** Subjects with the same value should behave alike, so that none of them may be bad from the start. */
