@@ -54,17 +54,17 @@ export function usualGapsOf(gaps: readonly Gap[], timeline: Timeline): UsualGaps
   const first = calm.slice(0, limits.sampleSize);
   const typicalMs = median(first.map(lengthOf));
   const lengthsMs = calm.map(lengthOf);
+  // One failure leaves a gap until the next event.
+  const spacingMs = median(first.map(({ fromMs }, index) => fromMs - (first[index - 1]?.fromMs ?? fromMs)));
   // A few gaps say little about the spread, so each round adds the later gaps that the previous limit accepts.
-  let spreadMs = limits.usualGaps * typicalMs;
+  let spreadMs = Math.max(limits.usualGaps * typicalMs, 2 * spacingMs);
   for (let round = 0; round < limits.repeats; round += 1) {
     const usual = lengthsMs.filter((ms) => ms <= spreadMs);
     const meanMs = meanOf(usual);
     const deviationMs = Math.sqrt(meanOf(usual.map((ms) => (ms - meanMs) ** 2)));
     spreadMs = Math.max(spreadMs, meanMs + limits.gapDeviations * deviationMs);
   }
-  // One failure leaves a gap until the next event.
-  const spacingMs = median(first.map(({ fromMs }, index) => fromMs - (first[index - 1]?.fromMs ?? fromMs)));
-  const ordinaryMs = Math.max(limits.minInterruptionMs, spreadMs, 2 * spacingMs);
+  const ordinaryMs = Math.max(limits.minInterruptionMs, spreadMs);
   const atStart = calm.filter(({ fromMs }) => fromMs + ordinaryMs / 2 < endOfStart(timeline));
   const longestMs = Math.max(typicalMs, ...[...atStart, ...pausesOfDesign(calm, ordinaryMs, timeline)].map(lengthOf));
   return { longestMs, limitMs: Math.max(ordinaryMs, limits.pauseMargin * longestMs) };
@@ -75,7 +75,9 @@ export function usualGapsOf(gaps: readonly Gap[], timeline: Timeline): UsualGaps
  * the next ones follow each other, and if the subject works for most of the time.
  */
 function pausesOfDesign(calm: readonly Gap[], ordinaryMs: number, { loadFromMs, faultsFromMs }: Timeline): Gap[] {
-  const pauses = calm.filter((gap) => lengthOf(gap) > ordinaryMs && gap.workedMs > -never).slice(0, limits.repeats);
+  const pauses = calm
+    .filter(({ workedMs, toMs }) => workedMs > -never && toMs - workedMs > ordinaryMs)
+    .slice(0, limits.repeats);
   const [first] = pauses;
   if (first === undefined || first.toMs > faultsFromMs || pauses.length < limits.repeats) return [];
   const neededMs = Math.max(
@@ -83,7 +85,7 @@ function pausesOfDesign(calm: readonly Gap[], ordinaryMs: number, { loadFromMs, 
     ...pauses.map(({ workedMs, toMs }) => toMs - workedMs),
   );
   return pauses.slice(1).every(({ workedMs }, index) => workedMs - (pauses[index]?.toMs ?? never) > neededMs)
-    ? [first]
+    ? pauses
     : [];
 }
 

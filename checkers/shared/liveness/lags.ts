@@ -19,12 +19,12 @@ export function judgeLag(subject: Subject, usualMs: number, timeline: Timeline):
   const finding = { kind: "lag", fromMs: first.atMs, toMs: last.atMs, lagMs: last.lagMs, usualMs } as const;
   const untilMs = deadlineOf(timeline, first.atMs, subject.deadlineMs);
   const spanMs = last.atMs - first.atMs;
-  // A lag may have reached its new level gradually, so only the later half shows the trend.
-  const watchedMs = Math.max(slackMs / limits.lagDrift, spanMs / 2);
+  // A lag may have reached its new level gradually, so the beginning does not show the trend.
+  const watchedMs = Math.max(slackMs / limits.lagDrift, limits.keptShare * spanMs);
   const from = unusual.findLastIndex(({ atMs }) => atMs <= last.atMs - watchedMs);
   if (from < 0 || unusual.length < limits.repeats) return { state: "pending", finding, untilMs };
   const peaks = peaksOf(unusual.slice(Math.min(from, unusual.length - limits.repeats)));
-  const driftMs = limits.lagDrift * watchedMs;
+  const driftMs = Math.max(slackMs, (limits.lagDrift * spanMs) / 2);
   if (Math.max(...peaks) - Math.min(...peaks) <= driftMs) return held;
   const isGrowing = peaks.slice(2).every((peak, index) => peak > (peaks[index] ?? peak)) && peaks.length > 2;
   const isRecord = unusual.every(({ lagMs }) => lagMs <= (peaks.at(-1) ?? 0));

@@ -38,7 +38,9 @@ export class Consensus {
     this.#random = world.newRandom();
     const lastMs = world.nowMs - design.blockMs * this.#random.next();
     for (let age = design.blocksBeforeLoad; age >= 0; age -= 1) this.#propose(lastMs - age * design.blockMs);
-    this.#resumedAtMs = world.nowMs - workBetweenPausesMs(world.timeline, design) * this.#random.next();
+    // The previous pause ended with an epoch, so the first one in the run comes no later than the rhythm has it.
+    const sinceEpochMs = (this.blocks.length % design.epochBlocks) * design.blockMs;
+    this.#resumedAtMs = world.nowMs - sinceEpochMs - workBetweenPausesMs(world.timeline, design) * this.#random.next();
     world.at(lastMs + design.blockMs, () => this.#runRound());
   }
 
