@@ -63,73 +63,268 @@ card-cometbft/no-fault:
   right: pass
   reason: The unchanged network runs without a fault.
   properties:
-    held: [agreement, answers, catch-up, equivocation, inclusion, participation, readiness, recovery, retention, service, state, uniqueness]
+    held:
+      [
+        agreement,
+        answers,
+        catch-up,
+        equivocation,
+        inclusion,
+        participation,
+        readiness,
+        recovery,
+        retention,
+        service,
+        state,
+        uniqueness,
+      ]
 card-cometbft/restart-one:
   right: pass
   reason: Member 0 crashes and restarts. The unchanged network is designed to survive that.
   properties:
-    held: [agreement, answers, catch-up, equivocation, inclusion, participation, readiness, recovery, retention, service, state, uniqueness]
+    held:
+      [
+        agreement,
+        answers,
+        catch-up,
+        equivocation,
+        inclusion,
+        participation,
+        readiness,
+        recovery,
+        retention,
+        service,
+        state,
+        uniqueness,
+      ]
 card-cometbft/wipe:
   right: pass
   reason: Member 3 restarts with an empty disk. The unchanged network is designed to survive that.
   properties:
-    held: [agreement, answers, catch-up, equivocation, inclusion, participation, readiness, recovery, retention, service, state, uniqueness]
+    held:
+      [
+        agreement,
+        answers,
+        catch-up,
+        equivocation,
+        inclusion,
+        participation,
+        readiness,
+        recovery,
+        retention,
+        service,
+        state,
+        uniqueness,
+      ]
 card-cometbft/late-start:
   right: pass
   reason: Member 3 starts late, with an empty disk. The unchanged network is designed to survive that.
   properties:
-    held: [agreement, answers, catch-up, equivocation, inclusion, participation, readiness, recovery, retention, service, state, uniqueness]
+    held:
+      [
+        agreement,
+        answers,
+        catch-up,
+        equivocation,
+        inclusion,
+        participation,
+        readiness,
+        recovery,
+        retention,
+        service,
+        state,
+        uniqueness,
+      ]
 card-cometbft/long-downtime:
   right: pass
   reason: Member 0 stays down and then catches up. The unchanged network is designed to survive that.
   properties:
-    held: [agreement, answers, catch-up, equivocation, inclusion, participation, readiness, recovery, retention, service, state, uniqueness]
+    held:
+      [
+        agreement,
+        answers,
+        catch-up,
+        equivocation,
+        inclusion,
+        participation,
+        readiness,
+        recovery,
+        retention,
+        service,
+        state,
+        uniqueness,
+      ]
 card-cometbft/slow-links:
   right: pass
   reason: All links delay packets by 50 ms. The unchanged network is designed to survive that.
   properties:
-    held: [agreement, answers, catch-up, equivocation, inclusion, participation, readiness, recovery, retention, service, state, uniqueness]
+    held:
+      [
+        agreement,
+        answers,
+        catch-up,
+        equivocation,
+        inclusion,
+        participation,
+        readiness,
+        recovery,
+        retention,
+        service,
+        state,
+        uniqueness,
+      ]
 card-cometbft/minority-partition:
   right: pass
   reason: Member 0 is cut off from the others. The unchanged network is designed to survive that.
   properties:
-    held: [agreement, answers, catch-up, equivocation, inclusion, participation, readiness, recovery, retention, service, state, uniqueness]
+    held:
+      [
+        agreement,
+        answers,
+        catch-up,
+        equivocation,
+        inclusion,
+        participation,
+        readiness,
+        recovery,
+        retention,
+        service,
+        state,
+        uniqueness,
+      ]
 card-cometbft/split:
   right: pass
   reason: The network splits into halves, and neither has a quorum. The unchanged network is designed to survive that.
   properties:
-    held: [agreement, answers, catch-up, equivocation, inclusion, participation, readiness, recovery, retention, service, state, uniqueness]
+    held:
+      [
+        agreement,
+        answers,
+        catch-up,
+        equivocation,
+        inclusion,
+        participation,
+        readiness,
+        recovery,
+        retention,
+        service,
+        state,
+        uniqueness,
+      ]
 card-cometbft/clock-skew:
   right: pass
   reason: The clock of member 0 jumps 10 s ahead, and later back. The unchanged network is designed to survive that.
   properties:
-    held: [agreement, answers, catch-up, equivocation, inclusion, participation, readiness, recovery, retention, service, state, uniqueness]
+    held:
+      [
+        agreement,
+        answers,
+        catch-up,
+        equivocation,
+        inclusion,
+        participation,
+        readiness,
+        recovery,
+        retention,
+        service,
+        state,
+        uniqueness,
+      ]
 card-cometbft/quorum-loss:
   right: pass
   reason: So many members are down that no quorum remains, and then they return. The unchanged network is designed to survive that.
   properties:
-    held: [agreement, answers, catch-up, equivocation, inclusion, participation, readiness, recovery, retention, service, state, uniqueness]
+    held:
+      [
+        agreement,
+        answers,
+        catch-up,
+        equivocation,
+        inclusion,
+        participation,
+        readiness,
+        recovery,
+        retention,
+        service,
+        state,
+        uniqueness,
+      ]
 card-cometbft/restart-all:
   right: pass
   reason: All members crash and restart. The unchanged network is designed to survive that.
   properties:
-    held: [agreement, answers, catch-up, equivocation, inclusion, participation, readiness, recovery, retention, service, state, uniqueness]
+    held:
+      [
+        agreement,
+        answers,
+        catch-up,
+        equivocation,
+        inclusion,
+        participation,
+        readiness,
+        recovery,
+        retention,
+        service,
+        state,
+        uniqueness,
+      ]
 card-cometbft/power-failure:
   right: pass
   reason: All members lose power, and the writes that they have not synced. The unchanged network is designed to survive that.
   properties:
-    held: [agreement, answers, catch-up, equivocation, inclusion, participation, readiness, recovery, retention, service, state, uniqueness]
+    held:
+      [
+        agreement,
+        answers,
+        catch-up,
+        equivocation,
+        inclusion,
+        participation,
+        readiness,
+        recovery,
+        retention,
+        service,
+        state,
+        uniqueness,
+      ]
 liveness/bodies-lost:
   right: invalid
   reason: After the upgrade, every archive member returns its older blocks without their transactions. The recorder stored no comparison of old transactions, which would prove that.
   properties:
     unknown: [agreement]
-    held: [catch-up, history, inclusion, participation, readiness, recovery, replay, retention, service, state, uniqueness, upgrade]
+    held:
+      [
+        catch-up,
+        history,
+        inclusion,
+        participation,
+        readiness,
+        recovery,
+        replay,
+        retention,
+        service,
+        state,
+        uniqueness,
+        upgrade,
+      ]
 liveness/cometbft-heartbeat:
   right: pass
   reason: Unchanged CometBFT makes blocks on demand and a heartbeat every 8 s. A crash may empty its mempools.
   properties:
-    held: [agreement, answers, catch-up, equivocation, participation, readiness, recovery, retention, service, state, uniqueness]
+    held:
+      [
+        agreement,
+        answers,
+        catch-up,
+        equivocation,
+        participation,
+        readiness,
+        recovery,
+        retention,
+        service,
+        state,
+        uniqueness,
+      ]
     not-checked: [inclusion]
 liveness/committee:
   right: pass
@@ -164,7 +359,20 @@ liveness/migration:
   right: pass
   reason: One member answers 503 during a migration of 75 s, and then catches up.
   properties:
-    held: [agreement, catch-up, inclusion, participation, readiness, recovery, retention, service, state, uniqueness, upgrade]
+    held:
+      [
+        agreement,
+        catch-up,
+        inclusion,
+        participation,
+        readiness,
+        recovery,
+        retention,
+        service,
+        state,
+        uniqueness,
+        upgrade,
+      ]
 liveness/never-proposes:
   right: invalid
   reason: A validator with an equal weight votes, but none of its proposals is committed. The recording ends before the deadline.
@@ -175,7 +383,21 @@ liveness/new-genesis:
   right: invalid
   reason: The new version computes another genesis, so no new node can sync. The recording does not show whether the node had a peer.
   properties:
-    held: [agreement, catch-up, history, inclusion, participation, readiness, recovery, retention, service, state, uniqueness, upgrade]
+    held:
+      [
+        agreement,
+        catch-up,
+        history,
+        inclusion,
+        participation,
+        readiness,
+        recovery,
+        retention,
+        service,
+        state,
+        uniqueness,
+        upgrade,
+      ]
     unknown: [replay]
 liveness/rollback:
   right: fail
@@ -273,7 +495,20 @@ liveness/finality-delay:
   right: pass
   reason: The new version finalizes at a larger but constant distance, within the experiment's objective.
   properties:
-    held: [agreement, catch-up, inclusion, participation, readiness, recovery, retention, service, state, uniqueness, upgrade]
+    held:
+      [
+        agreement,
+        catch-up,
+        inclusion,
+        participation,
+        readiness,
+        recovery,
+        retention,
+        service,
+        state,
+        uniqueness,
+        upgrade,
+      ]
 findings/cometbft-libp2p-halt:
   right: fail
   reason: With libp2p, the chain halts after two validators have restarted.
@@ -327,7 +562,20 @@ recovery-phase/cometbft-heartbeat:
   right: pass
   reason: Unchanged CometBFT makes blocks on demand and a heartbeat every 8 s. A crash may empty its mempools.
   properties:
-    held: [agreement, answers, catch-up, equivocation, participation, readiness, recovery, retention, service, state, uniqueness]
+    held:
+      [
+        agreement,
+        answers,
+        catch-up,
+        equivocation,
+        participation,
+        readiness,
+        recovery,
+        retention,
+        service,
+        state,
+        uniqueness,
+      ]
     not-checked: [inclusion]
 recovery-phase/committee:
   right: pass
@@ -338,7 +586,20 @@ recovery-phase/finality-delay:
   right: pass
   reason: The new version finalizes at a larger but constant distance, within the experiment's objective.
   properties:
-    held: [agreement, catch-up, inclusion, participation, readiness, recovery, retention, service, state, uniqueness, upgrade]
+    held:
+      [
+        agreement,
+        catch-up,
+        inclusion,
+        participation,
+        readiness,
+        recovery,
+        retention,
+        service,
+        state,
+        uniqueness,
+        upgrade,
+      ]
 recovery-phase/finality-drift:
   right: fail
   reason: The final height gains seven blocks for every eight, so its lag grows without bound.
