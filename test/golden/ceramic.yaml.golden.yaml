@@ -467,7 +467,7 @@ graph:
   - orrery:workload:WorkloadRun$kubernetes:core/v1:ConfigMap::run-spec:
       data:
         spec.json:
-          afterLoadMs: 241000
+          afterLoadMs: 453000
           arrival: {kind: closed, thinkTimeMs: 200, users: 3}
           conductorUrl: http://conductor.orrery-ceramic.svc.cluster.local:8070
           endpoints:
@@ -507,7 +507,12 @@ graph:
           parameters: {authors: 6, did: author, documents: 1, model: shared, peers: spread, shapes: [small, large]}
           phases: {cooldownMs: 10000, measureMs: 30000, warmupMs: 5000}
           pods: {namespace: orrery-ceramic, selector: {app.kubernetes.io/instance: ceramic, app.kubernetes.io/name: ceramic}}
-          recovery: {outageMs: 30000, unreadyMs: 60000, waived: []}
+          recovery:
+            limitMs: 333000
+            normal: {blockGapMs: 0, catchUpMs: 0, lostTransactions: 0, operationGapMs: 0, restarts: 0, stuckMembers: 0}
+            outageMs: 30000
+            unreadyMs: 60000
+            waived: []
           replication: {deadlineMs: 60000}
           run: sample
           schema: orrery/run/v1
@@ -537,7 +542,7 @@ graph:
   - orrery:workload:WorkloadRun$kubernetes:batch/v1:Job::run-driver:
       metadata: {labels: {orrery.dev/run-id: sample, owner: workload ceramic driver}, name: run-sample, namespace: orrery-ceramic}
       spec:
-        activeDeadlineSeconds: 596
+        activeDeadlineSeconds: 808
         backoffLimit: 0
         completionMode: Indexed
         completions: 1

@@ -557,9 +557,9 @@ graph:
   - orrery:workload:WorkloadRun$kubernetes:core/v1:ConfigMap::run-spec:
       data:
         spec.json:
-          afterLoadMs: 441000
+          afterLoadMs: 1074000
           arrival: {kind: open, process: uniform, ratePerSecond: 10}
-          chain: {depth: 0, operations: [send], settleMs: 60000}
+          chain: {depth: 0, needsAllTransactions: true, operations: [send], settleMs: 60000, weights: [1, 1, 1, 1]}
           conductorUrl: http://conductor.orrery-cometbft.svc.cluster.local:8070
           endpoints:
             - {group: member, ordinal: 0, pod: member-0, url: http://member-0.member.orrery-cometbft.svc.cluster.local:26657}
@@ -624,7 +624,12 @@ graph:
               preset: cometbft
           phases: {cooldownMs: 2000, measureMs: 60000, warmupMs: 5000}
           pods: {namespace: orrery-cometbft, selector: {app.kubernetes.io/instance: cometbft, app.kubernetes.io/name: custom}}
-          recovery: {outageMs: 120000, unreadyMs: 60000, waived: []}
+          recovery:
+            limitMs: 844000
+            normal: {blockGapMs: 0, catchUpMs: 0, lostTransactions: 0, operationGapMs: 0, restarts: 0, stuckMembers: 0}
+            outageMs: 120000
+            unreadyMs: 60000
+            waived: []
           run: sample
           schema: orrery/run/v1
           seed: 1
@@ -654,7 +659,7 @@ graph:
   - orrery:workload:WorkloadRun$kubernetes:batch/v1:Job::run-driver:
       metadata: {labels: {orrery.dev/run-id: sample, owner: workload cometbft driver}, name: run-sample, namespace: orrery-cometbft}
       spec:
-        activeDeadlineSeconds: 848
+        activeDeadlineSeconds: 1481
         backoffLimit: 0
         completionMode: Indexed
         completions: 1

@@ -611,9 +611,9 @@ graph:
   - orrery:workload:WorkloadRun$kubernetes:core/v1:ConfigMap::run-spec:
       data:
         spec.json:
-          afterLoadMs: 441000
+          afterLoadMs: 1175000
           arrival: {kind: open, process: uniform, ratePerSecond: 5}
-          chain: {depth: 0, operations: [send, stake, unusual], settleMs: 60000}
+          chain: {depth: 0, needsAllTransactions: true, operations: [send, stake, unusual], settleMs: 60000, statesWeights: true, weights: [3, 3, 3, 2, 2]}
           conductorUrl: http://conductor.orrery-cosmos.svc.cluster.local:8070
           endpoints:
             - {group: member, ordinal: 0, pod: member-0, url: http://member-0.member.orrery-cosmos.svc.cluster.local:26657}
@@ -679,7 +679,12 @@ graph:
               preset: cosmos
           phases: {cooldownMs: 2000, measureMs: 110000, warmupMs: 5000}
           pods: {namespace: orrery-cosmos, selector: {app.kubernetes.io/instance: cosmos, app.kubernetes.io/name: custom}}
-          recovery: {outageMs: 120000, unreadyMs: 60000, waived: []}
+          recovery:
+            limitMs: 945000
+            normal: {blockGapMs: 0, catchUpMs: 0, lostTransactions: 0, operationGapMs: 0, restarts: 0, stuckMembers: 0}
+            outageMs: 120000
+            unreadyMs: 60000
+            waived: []
           run: sample
           schema: orrery/run/v1
           seed: 1
@@ -709,7 +714,7 @@ graph:
   - orrery:workload:WorkloadRun$kubernetes:batch/v1:Job::run-driver:
       metadata: {labels: {orrery.dev/run-id: sample, owner: workload cosmos driver}, name: run-sample, namespace: orrery-cosmos}
       spec:
-        activeDeadlineSeconds: 898
+        activeDeadlineSeconds: 1632
         backoffLimit: 0
         completionMode: Indexed
         completions: 1

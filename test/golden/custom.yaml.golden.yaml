@@ -254,7 +254,7 @@ graph:
   - orrery:workload:WorkloadRun$kubernetes:core/v1:ConfigMap::run-spec:
       data:
         spec.json:
-          afterLoadMs: 131000
+          afterLoadMs: 383000
           arrival: {kind: open, process: uniform, ratePerSecond: 100}
           conductorUrl: http://conductor.orrery-etcd.svc.cluster.local:8070
           endpoints:
@@ -276,7 +276,13 @@ graph:
             valueSize: 32
           phases: {cooldownMs: 2000, measureMs: 20000, warmupMs: 3000}
           pods: {namespace: orrery-etcd, selector: {app.kubernetes.io/instance: etcd, app.kubernetes.io/name: custom}}
-          recovery: {hasLeader: true, outageMs: 30000, unreadyMs: 60000, waived: []}
+          recovery:
+            hasLeader: true
+            limitMs: 373000
+            normal: {blockGapMs: 0, catchUpMs: 0, lostTransactions: 0, operationGapMs: 0, restarts: 0, stuckMembers: 0}
+            outageMs: 30000
+            unreadyMs: 60000
+            waived: []
           run: sample
           schema: orrery/run/v1
           seed: 7
@@ -305,7 +311,7 @@ graph:
   - orrery:workload:WorkloadRun$kubernetes:batch/v1:Job::run-driver:
       metadata: {labels: {orrery.dev/run-id: sample, owner: workload etcd driver}, name: run-sample, namespace: orrery-etcd}
       spec:
-        activeDeadlineSeconds: 441
+        activeDeadlineSeconds: 693
         backoffLimit: 0
         completionMode: Indexed
         completions: 1

@@ -569,7 +569,7 @@ graph:
   - orrery:workload:WorkloadRun$kubernetes:core/v1:ConfigMap::run-spec:
       data:
         spec.json:
-          afterLoadMs: 241000
+          afterLoadMs: 474000
           arrival: {kind: closed, thinkTimeMs: 250, users: 1}
           conductorUrl: http://conductor.orrery-dht.svc.cluster.local:8070
           endpoints:
@@ -699,7 +699,12 @@ graph:
           parameters: {settle: 500, valueSize: 1024}
           phases: {cooldownMs: 2000, measureMs: 90000, warmupMs: 10000}
           pods: {namespace: orrery-dht, selector: {app.kubernetes.io/instance: dht, app.kubernetes.io/name: dht}}
-          recovery: {outageMs: 30000, unreadyMs: 60000, waived: []}
+          recovery:
+            limitMs: 354000
+            normal: {blockGapMs: 0, catchUpMs: 0, lostTransactions: 0, operationGapMs: 0, restarts: 0, stuckMembers: 0}
+            outageMs: 30000
+            unreadyMs: 60000
+            waived: []
           run: sample
           schema: orrery/run/v1
           seed: 7
@@ -730,7 +735,7 @@ graph:
   - orrery:workload:WorkloadRun$kubernetes:batch/v1:Job::run-driver:
       metadata: {labels: {orrery.dev/run-id: sample, owner: workload dht driver}, name: run-sample, namespace: orrery-dht}
       spec:
-        activeDeadlineSeconds: 683
+        activeDeadlineSeconds: 916
         backoffLimit: 0
         completionMode: Indexed
         completions: 1

@@ -884,9 +884,9 @@ graph:
   - orrery:workload:WorkloadRun$kubernetes:core/v1:ConfigMap::run-spec:
       data:
         spec.json:
-          afterLoadMs: 801000
+          afterLoadMs: 1374000
           arrival: {kind: open, process: uniform, ratePerSecond: 5}
-          chain: {depth: 0, operations: [transfer, token_transfer, call, unusual], settleMs: 180000}
+          chain: {depth: 0, needsAllTransactions: true, operations: [transfer, token_transfer, call, unusual], settleMs: 180000, weights: [1, 1, 1, 1]}
           conductorUrl: http://conductor.orrery-ethereum.svc.cluster.local:8070
           endpoints:
             - {group: member, ordinal: 0, pod: member-0, url: http://member-0.member.orrery-ethereum.svc.cluster.local:8545}
@@ -929,7 +929,12 @@ graph:
             wholeAnswers: {mayDiffer: [totalDifficulty, size, miner, chainId, v], preset: evm}
           phases: {cooldownMs: 2000, measureMs: 90000, warmupMs: 5000}
           pods: {namespace: orrery-ethereum, selector: {app.kubernetes.io/instance: ethereum, app.kubernetes.io/name: custom}}
-          recovery: {outageMs: 240000, unreadyMs: 180000, waived: []}
+          recovery:
+            limitMs: 1024000
+            normal: {blockGapMs: 0, catchUpMs: 0, lostTransactions: 0, operationGapMs: 0, restarts: 0, stuckMembers: 0}
+            outageMs: 240000
+            unreadyMs: 180000
+            waived: []
           run: sample
           schema: orrery/run/v1
           seed: 1
@@ -959,7 +964,7 @@ graph:
   - orrery:workload:WorkloadRun$kubernetes:batch/v1:Job::run-driver:
       metadata: {labels: {orrery.dev/run-id: sample, owner: workload ethereum driver}, name: run-sample, namespace: orrery-ethereum}
       spec:
-        activeDeadlineSeconds: 1238
+        activeDeadlineSeconds: 1811
         backoffLimit: 0
         completionMode: Indexed
         completions: 1

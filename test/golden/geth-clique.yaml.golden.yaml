@@ -597,9 +597,9 @@ graph:
   - orrery:workload:WorkloadRun$kubernetes:core/v1:ConfigMap::run-spec:
       data:
         spec.json:
-          afterLoadMs: 351000
+          afterLoadMs: 955000
           arrival: {kind: open, process: uniform, ratePerSecond: 20}
-          chain: {depth: 6, operations: [transfer, token_transfer, call, unusual], settleMs: 60000}
+          chain: {depth: 6, needsAllTransactions: true, operations: [transfer, token_transfer, call, unusual], settleMs: 60000, weights: [1, 1, 1, 1, 1]}
           conductorUrl: http://conductor.orrery-geth-clique.svc.cluster.local:8070
           endpoints:
             - {group: member, ordinal: 0, pod: member-0, url: http://member-0.member.orrery-geth-clique.svc.cluster.local:8545}
@@ -639,7 +639,12 @@ graph:
             wholeAnswers: {mayDiffer: [totalDifficulty, size, miner, chainId, v], preset: evm}
           phases: {cooldownMs: 2000, measureMs: 45000, warmupMs: 10000}
           pods: {namespace: orrery-geth-clique, selector: {app.kubernetes.io/instance: geth-clique, app.kubernetes.io/name: custom}}
-          recovery: {outageMs: 90000, unreadyMs: 60000, waived: []}
+          recovery:
+            limitMs: 785000
+            normal: {blockGapMs: 0, catchUpMs: 0, lostTransactions: 0, operationGapMs: 0, restarts: 0, stuckMembers: 0}
+            outageMs: 90000
+            unreadyMs: 60000
+            waived: []
           run: sample
           schema: orrery/run/v1
           seed: 1
@@ -669,7 +674,7 @@ graph:
   - orrery:workload:WorkloadRun$kubernetes:batch/v1:Job::run-driver:
       metadata: {labels: {orrery.dev/run-id: sample, owner: workload geth-clique driver}, name: run-sample, namespace: orrery-geth-clique}
       spec:
-        activeDeadlineSeconds: 718
+        activeDeadlineSeconds: 1322
         backoffLimit: 0
         completionMode: Indexed
         completions: 1

@@ -510,9 +510,9 @@ graph:
   - orrery:workload:WorkloadRun$kubernetes:core/v1:ConfigMap::run-spec:
       data:
         spec.json:
-          afterLoadMs: 1191000
+          afterLoadMs: 1905000
           arrival: {kind: open, process: uniform, ratePerSecond: 10}
-          chain: {depth: 6, operations: [transfer, token_transfer, call, unusual], settleMs: 60000}
+          chain: {depth: 6, needsAllTransactions: true, operations: [transfer, token_transfer, call, unusual], settleMs: 60000, weights: [1, 1, 1, 1, 1]}
           conductorUrl: http://conductor.orrery-geth-hard-fork.svc.cluster.local:8070
           endpoints:
             - {group: member, ordinal: 0, pod: member-0, url: http://member-0.member.orrery-geth-hard-fork.svc.cluster.local:8545}
@@ -568,7 +568,12 @@ graph:
             wholeAnswers: {mayDiffer: [totalDifficulty, size, miner, chainId, v], preset: evm}
           phases: {cooldownMs: 2000, measureMs: 100000, warmupMs: 5000}
           pods: {namespace: orrery-geth-hard-fork, selector: {app.kubernetes.io/instance: geth-hard-fork, app.kubernetes.io/name: custom}}
-          recovery: {outageMs: 90000, unreadyMs: 60000, waived: []}
+          recovery:
+            limitMs: 895000
+            normal: {blockGapMs: 0, catchUpMs: 0, lostTransactions: 0, operationGapMs: 0, restarts: 0, stuckMembers: 0}
+            outageMs: 90000
+            unreadyMs: 60000
+            waived: []
           replay: {depth: 6, limitMs: 600000, skipsOldVersions: false, stallMs: 60000}
           run: sample
           schema: orrery/run/v1
@@ -602,7 +607,7 @@ graph:
   - orrery:workload:WorkloadRun$kubernetes:batch/v1:Job::run-driver:
       metadata: {labels: {orrery.dev/run-id: sample, owner: workload geth-hard-fork driver}, name: run-sample, namespace: orrery-geth-hard-fork}
       spec:
-        activeDeadlineSeconds: 1608
+        activeDeadlineSeconds: 2322
         backoffLimit: 0
         completionMode: Indexed
         completions: 1

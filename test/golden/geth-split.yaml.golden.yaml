@@ -509,9 +509,9 @@ graph:
   - orrery:workload:WorkloadRun$kubernetes:core/v1:ConfigMap::run-spec:
       data:
         spec.json:
-          afterLoadMs: 471000
+          afterLoadMs: 1105000
           arrival: {kind: open, process: uniform, ratePerSecond: 5}
-          chain: {depth: 6, operations: [transfer, token_transfer, call, unusual], settleMs: 60000}
+          chain: {depth: 6, operations: [transfer, token_transfer, call, unusual], settleMs: 60000, weights: [1, 1, 1, 1, 1]}
           conductorUrl: http://conductor.orrery-geth-split.svc.cluster.local:8070
           endpoints:
             - {group: member, ordinal: 0, pod: member-0, url: http://member-0.member.orrery-geth-split.svc.cluster.local:8545}
@@ -566,7 +566,12 @@ graph:
             wholeAnswers: {mayDiffer: [totalDifficulty, size, miner, chainId, v], preset: evm}
           phases: {cooldownMs: 2000, measureMs: 60000, warmupMs: 5000}
           pods: {namespace: orrery-geth-split, selector: {app.kubernetes.io/instance: geth-split, app.kubernetes.io/name: custom}}
-          recovery: {outageMs: 90000, unreadyMs: 60000, waived: []}
+          recovery:
+            limitMs: 815000
+            normal: {blockGapMs: 0, catchUpMs: 0, lostTransactions: 0, operationGapMs: 0, restarts: 0, stuckMembers: 0}
+            outageMs: 90000
+            unreadyMs: 60000
+            waived: []
           run: sample
           schema: orrery/run/v1
           seed: 1
@@ -596,7 +601,7 @@ graph:
   - orrery:workload:WorkloadRun$kubernetes:batch/v1:Job::run-driver:
       metadata: {labels: {orrery.dev/run-id: sample, owner: workload geth-split driver}, name: run-sample, namespace: orrery-geth-split}
       spec:
-        activeDeadlineSeconds: 848
+        activeDeadlineSeconds: 1482
         backoffLimit: 0
         completionMode: Indexed
         completions: 1

@@ -288,7 +288,7 @@ graph:
   - orrery:workload:WorkloadRun$kubernetes:core/v1:ConfigMap::run-spec:
       data:
         spec.json:
-          afterLoadMs: 191000
+          afterLoadMs: 463000
           arrival: {kind: open, process: uniform, ratePerSecond: 300}
           conductorUrl: http://conductor.orrery-kv.svc.cluster.local:8070
           endpoints:
@@ -301,7 +301,13 @@ graph:
           parameters: {distribution: uniform, keys: 500, valueSize: 128}
           phases: {cooldownMs: 2000, measureMs: 30000, warmupMs: 5000}
           pods: {namespace: orrery-kv, selector: {app.kubernetes.io/instance: kv, app.kubernetes.io/name: kv}}
-          recovery: {hasLeader: true, outageMs: 30000, unreadyMs: 60000, waived: []}
+          recovery:
+            hasLeader: true
+            limitMs: 393000
+            normal: {blockGapMs: 0, catchUpMs: 0, lostTransactions: 0, operationGapMs: 0, restarts: 0, stuckMembers: 0}
+            outageMs: 30000
+            unreadyMs: 60000
+            waived: []
           replication: {deadlineMs: 60000}
           run: sample
           schema: orrery/run/v1
@@ -331,7 +337,7 @@ graph:
   - orrery:workload:WorkloadRun$kubernetes:batch/v1:Job::run-driver:
       metadata: {labels: {orrery.dev/run-id: sample, owner: workload kv driver}, name: run-sample, namespace: orrery-kv}
       spec:
-        activeDeadlineSeconds: 513
+        activeDeadlineSeconds: 785
         backoffLimit: 0
         completionMode: Indexed
         completions: 2

@@ -623,9 +623,9 @@ graph:
   - orrery:workload:WorkloadRun$kubernetes:core/v1:ConfigMap::run-spec:
       data:
         spec.json:
-          afterLoadMs: 241000
+          afterLoadMs: 823000
           arrival: {kind: open, process: uniform, ratePerSecond: 3}
-          chain: {depth: 6, operations: [pay], settleMs: 60000}
+          chain: {depth: 6, needsAllTransactions: true, operations: [pay], settleMs: 60000, weights: [1, 1, 1]}
           conductorUrl: http://conductor.orrery-litecoin.svc.cluster.local:8070
           endpoints:
             - {group: member, ordinal: 0, pod: member-0, url: http://member-0.member.orrery-litecoin.svc.cluster.local:19443}
@@ -686,7 +686,12 @@ graph:
             valueSize: 32
           phases: {cooldownMs: 2000, measureMs: 35000, warmupMs: 5000}
           pods: {namespace: orrery-litecoin, selector: {app.kubernetes.io/instance: litecoin, app.kubernetes.io/name: custom}}
-          recovery: {outageMs: 65000, unreadyMs: 60000, waived: []}
+          recovery:
+            limitMs: 738000
+            normal: {blockGapMs: 0, catchUpMs: 0, lostTransactions: 0, operationGapMs: 0, restarts: 0, stuckMembers: 0}
+            outageMs: 65000
+            unreadyMs: 60000
+            waived: []
           run: sample
           schema: orrery/run/v1
           seed: 1
@@ -715,7 +720,7 @@ graph:
   - orrery:workload:WorkloadRun$kubernetes:batch/v1:Job::run-driver:
       metadata: {labels: {orrery.dev/run-id: sample, owner: workload litecoin driver}, name: run-sample, namespace: orrery-litecoin}
       spec:
-        activeDeadlineSeconds: 568
+        activeDeadlineSeconds: 1150
         backoffLimit: 0
         completionMode: Indexed
         completions: 1

@@ -366,7 +366,7 @@ graph:
   - orrery:workload:WorkloadRun$kubernetes:core/v1:ConfigMap::run-spec:
       data:
         spec.json:
-          afterLoadMs: 191000
+          afterLoadMs: 540000
           arrival: {kind: open, process: uniform, ratePerSecond: 20}
           conductorUrl: http://conductor.orrery-mesh.svc.cluster.local:8070
           endpoints:
@@ -443,7 +443,12 @@ graph:
           parameters: {entries: 200, interval: 1000, valueSize: 64}
           phases: {cooldownMs: 2000, measureMs: 60000, warmupMs: 5000}
           pods: {namespace: orrery-mesh, selector: {app.kubernetes.io/instance: mesh, app.kubernetes.io/name: mesh}}
-          recovery: {outageMs: 30000, unreadyMs: 60000, waived: []}
+          recovery:
+            limitMs: 470000
+            normal: {blockGapMs: 0, catchUpMs: 0, lostTransactions: 0, operationGapMs: 0, restarts: 0, stuckMembers: 0}
+            outageMs: 30000
+            unreadyMs: 60000
+            waived: []
           run: sample
           schema: orrery/run/v1
           seed: 7
@@ -472,7 +477,7 @@ graph:
   - orrery:workload:WorkloadRun$kubernetes:batch/v1:Job::run-driver:
       metadata: {labels: {orrery.dev/run-id: sample, owner: workload mesh driver}, name: run-sample, namespace: orrery-mesh}
       spec:
-        activeDeadlineSeconds: 603
+        activeDeadlineSeconds: 952
         backoffLimit: 0
         completionMode: Indexed
         completions: 1

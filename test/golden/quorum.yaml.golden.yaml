@@ -646,9 +646,9 @@ graph:
   - orrery:workload:WorkloadRun$kubernetes:core/v1:ConfigMap::run-spec:
       data:
         spec.json:
-          afterLoadMs: 281000
+          afterLoadMs: 795000
           arrival: {kind: open, process: uniform, ratePerSecond: 20}
-          chain: {depth: 0, operations: [transfer, contract_call, private_transfer, deploy], settleMs: 60000}
+          chain: {depth: 0, operations: [transfer, contract_call, private_transfer, deploy], settleMs: 60000, weights: [1, 1, 1, 1, 1]}
           conductorUrl: http://conductor.orrery-quorum.svc.cluster.local:8070
           endpoints:
             - attributes:
@@ -712,7 +712,12 @@ graph:
           parameters: {valueSize: 32}
           phases: {cooldownMs: 10000, measureMs: 30000, warmupMs: 5000}
           pods: {namespace: orrery-quorum, selector: {app.kubernetes.io/instance: quorum, app.kubernetes.io/name: quorum}}
-          recovery: {outageMs: 75000, unreadyMs: 60000, waived: []}
+          recovery:
+            limitMs: 680000
+            normal: {blockGapMs: 0, catchUpMs: 0, lostTransactions: 0, operationGapMs: 0, restarts: 0, stuckMembers: 0}
+            outageMs: 75000
+            unreadyMs: 60000
+            waived: []
           replication: {deadlineMs: 10000}
           run: sample
           schema: orrery/run/v1
@@ -742,7 +747,7 @@ graph:
   - orrery:workload:WorkloadRun$kubernetes:batch/v1:Job::run-driver:
       metadata: {labels: {orrery.dev/run-id: sample, owner: workload quorum driver}, name: run-sample, namespace: orrery-quorum}
       spec:
-        activeDeadlineSeconds: 621
+        activeDeadlineSeconds: 1135
         backoffLimit: 0
         completionMode: Indexed
         completions: 1

@@ -6,7 +6,6 @@ import type { Clock } from "./clock.ts";
 import type { ConnectorModule, OperationContext } from "./connector.ts";
 import type { LedgerConnector } from "./ledger-reader.ts";
 import type { Completed } from "./load.ts";
-import type { RecoveryOperation } from "./recovery-load.ts";
 
 /** The part of a checker that runs in the drivers. */
 export interface RecordingChecker extends RegisteredChecker {
@@ -61,6 +60,12 @@ export interface RecoveryMoment {
   readonly settledMs: number;
   readonly faults: RunStatus["faults"];
   readonly unreadyPods: NonNullable<RunStatus["unreadyPods"]>;
+}
+
+/** An operation of the recovery phase. */
+export interface RecoveryOperation extends Completed {
+  /** True if the driver chose its pod or its account, so that it says nothing about the operation as a whole. */
+  readonly isTargeted?: boolean;
 }
 
 /** A pod or an account that an operation should be tried at. */

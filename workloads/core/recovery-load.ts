@@ -2,19 +2,13 @@ import type { RunSpec } from "../../schema/run/spec.ts";
 import { scheduleOf } from "../../schema/workload/rate-over-time.ts";
 import type { Clock } from "./clock.ts";
 import type { Connector, OperationContext, Outcome } from "./connector.ts";
-import { type Completed, Load, type LoadPlan } from "./load.ts";
-import type { Target } from "./recorder.ts";
+import { Load, type LoadPlan } from "./load.ts";
+import type { RecoveryOperation, Target } from "./recorder.ts";
 
 /** The sequence numbers follow those of the measured load, and precede those of its follow-up operations. */
 const firstSequence = 2 ** 30;
 /** A load whose level changes continues at its mean level in this first part of the run. */
 const startShare = 0.25;
-
-/** An operation of the recovery phase. */
-export interface RecoveryOperation extends Completed {
-  /** True if the driver chose its pod or its account, so that it says nothing about the operation as a whole. */
-  readonly isTargeted?: boolean;
-}
 
 /**
  * Continues a worker's load after the measure phase. A client avoids a pod that fails, so every second operation goes to

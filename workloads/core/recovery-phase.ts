@@ -5,8 +5,8 @@ import type { Progress } from "../../schema/run/conductor-api.ts";
 import { sleepUntil } from "./clock.ts";
 import type { LoadPlan } from "./load.ts";
 import type { Machine } from "./machine.ts";
-import type { DriverWorker, PendingSubject, RecoveryMoment, RecoveryState } from "./recorder.ts";
-import { RecoveryLoad, type RecoveryOperation } from "./recovery-load.ts";
+import type { DriverWorker, PendingSubject, RecoveryMoment, RecoveryOperation, RecoveryState } from "./recorder.ts";
+import { RecoveryLoad } from "./recovery-load.ts";
 
 /** The outcome is checked less often as the phase gets longer, because each check reads all observations. */
 const checkInterval = { minMs: 250, maxMs: 5_000, shareOfPhase: 0.1, timesItsCost: 5 };
