@@ -28,7 +28,7 @@ export interface ChainDesign extends CommonDesign {
   /** The time without blocks at the end of an epoch. Short epochs skip it, so that it takes at most a fifth of the time. */
   readonly pauseMs: number;
   /** If true, pauses take up to two fifths of the time, provided that the run shows this rhythm undisturbed. */
-  readonly pausesOften?: boolean;
+  readonly pausesOften: boolean;
   /** With `depth`, clients count the confirmations. With `trailing` and `epoch`, the members report a final height. */
   readonly finality: "immediate" | "depth" | "trailing" | "epoch";
   readonly depth: number;
@@ -43,7 +43,7 @@ export interface ChainDesign extends CommonDesign {
   readonly acknowledges: "from mempool" | "in block";
   readonly crashEmptiesMempool: boolean;
   /** If true, the farthest member serves only the blocks up to the final height that the members report. */
-  readonly hasFinalOnlyMember?: boolean;
+  readonly hasFinalOnlyMember: boolean;
   readonly prunes: boolean;
   readonly blocksBeforeLoad: number;
 }
