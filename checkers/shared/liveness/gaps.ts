@@ -55,7 +55,7 @@ export function usualGapsOf(gaps: readonly Gap[], timeline: Timeline): UsualGaps
   const typicalMs = median(first.map(lengthOf));
   const lengthsMs = calm.map(lengthOf);
   // One failure leaves a gap until the next event.
-  const spacingMs = median(first.map(({ fromMs }, index) => fromMs - (first[index - 1]?.fromMs ?? fromMs)));
+  const spacingMs = median(first.map(({ workedMs, toMs }) => (workedMs === -never ? 0 : toMs - workedMs)));
   // A few gaps say little about the spread, so each round adds the later gaps that the previous limit accepts.
   let spreadMs = Math.max(limits.usualGaps * typicalMs, 2 * spacingMs);
   for (let round = 0; round < limits.repeats; round += 1) {

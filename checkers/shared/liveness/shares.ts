@@ -32,10 +32,9 @@ function standardOf({ expectedShare, isStrict }: Subject, own: Counts, peers: Co
     return { usual: expectedShare, least, start: none };
   }
   const usual = cautiousShare(own);
-  const least = Math.max(
-    limits.keptShare * usual,
-    isStrict ? usual - own.bad / Math.max(1, own.good + own.bad) - limits.strictShare : 0,
-  );
+  const strictOf = (counts: Counts) => 1 - (counts.bad > 0 ? 2 : 1) * (1 - cautiousShare(counts)) - limits.strictShare;
+  // One of several peers often has a lucky start, so it may fail as often as all of them together.
+  const least = Math.max(limits.keptShare * usual, isStrict ? Math.min(strictOf(own), strictOf(plus(own, peers))) : 0);
   const ofPeers = { usual: cautiousShare(peers), least: limits.keptShare * cautiousShare(peers), start: peers };
   return ofPeers.least > least ? ofPeers : { usual, least, start: own };
 }

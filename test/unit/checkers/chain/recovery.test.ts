@@ -23,13 +23,13 @@ describe("the recovery property is violated", () => {
     const { verdict, texts, metrics } = await judgeSimulated(halting(11_000));
     expect([verdict, metrics.lost_transactions, metrics.finality_gap]).toEqual(["fail", 0, Infinity]);
     expect(texts.recovery).toBe(
-      "the chain halted at height 16: no block became final for 30.8 s, against 750 ms at the start; if that is normal, increase `recover` or `chain.settle`",
+      "the chain halted at height 16: no block became final for 30.5 s, against 750 ms at the start; if that is normal, increase `recover` or `chain.settle`",
     );
   });
 
   test("by a halt that outlasts its fault", async () => {
     const { texts } = await judgeSimulated(halting(5_000, Infinity, { faults: [partition(5_000, 9_000)] }));
-    expect(texts.recovery).toContain("no block became final for 36 s after the last fault");
+    expect(texts.recovery).toContain("no block became final for 36.8 s after the last fault");
   });
 
   test("by a halt of a chain that receives no transactions", async () => {
