@@ -305,7 +305,7 @@ export const runSpecSchema = z.strictObject({
       /** The longest recovery phase. Absent in older specs, as are the next two fields. */
       limitMs: z.number().min(0).optional(),
       recoverMs: z.number().positive().optional(),
-      /** What the objectives and `usualGap` declare to be normal, or 0. */
+      /** The largest values that the objectives and `usualGap` declare to be normal, or 0. */
       normal: z
         .strictObject({
           blockGapMs: z.number(),

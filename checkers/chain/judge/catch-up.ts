@@ -13,7 +13,7 @@ import { type MemberSubject, memberSubjects } from "../subjects/members.ts";
 import { addFinding, type ChainFindings, type ChainRun, fixes, formatPodCount } from "./run.ts";
 import { faultReleaseTimes, hasWaitedInFull } from "./settle-period.ts";
 
-/** How far one member was behind the others. */
+/** The lag of one member behind the others. */
 export interface MemberProgress {
   readonly endpoint: Endpoint;
   readonly timeline: HeightTimeline;

@@ -24,7 +24,7 @@ export interface ChainRun extends Pick<AnalyzedRun, "spec" | "faults" | "measure
   readonly workers: readonly ChainObservations[];
   /** The observations of the first worker, which watches all members. */
   readonly all: ChainObservations;
-  /** What each worker knew at its last check of the recovery. */
+  /** The observations of each worker at its last check of the recovery. */
   readonly lastChecks: readonly [ChainContext, ...ChainContext[]];
   readonly surroundings: Surroundings;
   /** The greatest head and final height over time. */

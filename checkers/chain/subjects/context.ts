@@ -15,7 +15,7 @@ export const subjectTables = [
 ] as const;
 export type SubjectTables = Pick<ChainObservations, (typeof subjectTables)[number]>;
 
-/** What one worker knew at a check of the recovery. The recorder and the judge both derive the subjects from it. */
+/** One worker's observations at a check of the recovery, from which the recorder and the judge derive the subjects. */
 export interface ChainMoment {
   readonly spec: RunSpec;
   readonly chain: NonNullable<RunSpec["chain"]>;

@@ -122,7 +122,7 @@ function judgeFirstGap({ recoverMs }: Subject, gap: Gap | undefined, usual: Usua
 
 /** Damage that comes and goes looks healthy in between, so a subject must keep working after each interruption. */
 function judgeInterruptions(subject: Subject, gaps: readonly Gap[], usual: UsualGaps, timeline: Timeline): Outcome {
-  const { faultsToMs, loadToMs, nowMs, continuesLoad } = timeline;
+  const { faultsToMs, loadToMs, continuesLoad } = timeline;
   const minHoldMs = subject.isStrict ? limits.minHoldMs : 0;
   let streak: { readonly fromMs: number; readonly toMs: number }[] = [];
   let untilMs = -never;
@@ -137,7 +137,7 @@ function judgeInterruptions(subject: Subject, gaps: readonly Gap[], usual: Usual
     untilMs = toMs + Math.min(limits.maxHoldMs, Math.max(owedMs, isRelapse ? minHoldMs : 0));
   }
   const [first, last] = [streak[0], streak.at(-1)];
-  const workedMs = subject.mayBeIdle ? nowMs : (gaps.findLast(({ toMs }) => toMs < never)?.toMs ?? -never);
+  const workedMs = gaps.findLast(({ toMs }) => toMs < never)?.toMs ?? -never;
   if (first === undefined || last === undefined || workedMs >= untilMs) return held;
   const longestMs = Math.max(...streak.map(({ fromMs, toMs }) => toMs - fromMs));
   const period = { fromMs: first.fromMs, toMs: last.toMs };

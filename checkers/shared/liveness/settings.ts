@@ -1,4 +1,4 @@
-/** What an experiment says about recovery. */
+/** Derives the deadlines and tolerances for recovery from an experiment. */
 import type { Experiment } from "../../../schema/experiment.ts";
 import type { RunSpec } from "../../../schema/run/spec.ts";
 import type { AnySystem } from "../../../schema/systems/index.ts";

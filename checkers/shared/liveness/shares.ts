@@ -1,11 +1,8 @@
 /** Compares the share of good events. */
 import { cautiousShare, chanceAtShare, chanceOfDecline } from "./chance.ts";
 import { holdMsAfter, limits, never } from "./limits.ts";
-import { type Counts, held, type Outcome, type Subject, totalOf, type WorkEvent } from "./subject.ts";
+import { type Counts, held, none, type Outcome, plus, type Subject, type WorkEvent } from "./subject.ts";
 import { deadlineOf, endOfStart, isUndisturbed, startOfEnd, type Timeline } from "./timeline.ts";
-
-const none: Counts = { good: 0, bad: 0 };
-const plus = (one: Counts, other: Counts): Counts => ({ good: one.good + other.good, bad: one.bad + other.bad });
 
 /** Returns the events of the start. The start extends past faults for as long as that shows a higher share. */
 export function usualCountsOf(events: readonly WorkEvent[], timeline: Timeline): Counts {
@@ -81,7 +78,7 @@ export function judgeShare(subject: Subject, own: Counts, peers: Counts, timelin
   const { shortfall, wasNormalAtEnd } = lastShortfall(subject.events, least, timeline);
   if (shortfall === undefined) return held;
   const { fromMs, toMs, counts } = shortfall;
-  const end = totalOf([counts, shortfall.since]);
+  const end = plus(counts, shortfall.since);
   const chance = chanceAtShare(end, usual);
   const luckAtStart = start === none || chance >= limits.suspicionLevel ? 0 : chanceOfDecline(start, end);
   const isSuspect = Math.max(chance, luckAtStart) < limits.suspicionLevel;

@@ -17,10 +17,9 @@ export const doneEvent = (dueMs: number, doneMs = dueMs): WorkEvent => ({ dueMs,
 export const failedEvent = (dueMs: number): WorkEvent => ({ dueMs, doneMs: never, good: 0, bad: 1 });
 export const waitingEvent = (dueMs: number): WorkEvent => ({ dueMs, doneMs: never, good: 0, bad: 0 });
 
-export const totalOf = (counts: readonly Counts[]): Counts => ({
-  good: counts.reduce((sum, { good }) => sum + good, 0),
-  bad: counts.reduce((sum, { bad }) => sum + bad, 0),
-});
+export const none: Counts = { good: 0, bad: 0 };
+export const plus = (one: Counts, other: Counts): Counts => ({ good: one.good + other.good, bad: one.bad + other.bad });
+export const totalOf = (counts: readonly Counts[]): Counts => counts.reduce(plus, none);
 
 export interface Lag {
   readonly atMs: number;
@@ -58,7 +57,7 @@ export interface Subject {
   readonly expectedShare?: number | undefined;
   /** Subjects with the same value should behave alike, so that none of them may be bad from the start. */
   readonly peers?: string | undefined;
-  /** How far the subject was behind over time. */
+  /** The subject's lag over time. */
   readonly lags?: readonly Lag[];
   /** The smallest step in which the lag can change. */
   readonly lagStepMs?: number;
