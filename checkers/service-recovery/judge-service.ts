@@ -43,13 +43,13 @@ function isDataDependent(outcome: Judged<OperationSubject>): boolean {
 function evidenceOf(run: AnalyzedRun, timeline: Timeline, outcomes: Outcomes): PropertyFinding {
   const series = outcomes.map(({ subject }) => subject.series);
   const byOperation = Map.groupBy(series, ({ operation }) => operation);
+  const untimed = outcomes.find(({ subject }) => lacksTimelySuccess(subject, timeline))?.subject.name;
+  if (untimed !== undefined) {
+    const text = `too little load followed the last fault to show whether ${untimed} recovered within \`recover\``;
+    return timeline.continuesLoad ? { unknown: { text: `${text}.`, fix: longerFix } } : { notChecked: text };
+  }
   const unused = Object.keys(run.spec.operations).find((name) => run.totals.has(name) && !byOperation.has(name));
   if (unused !== undefined) return { notChecked: `no ${unused} succeeded at the start of the run either` };
-  const untimed = outcomes.find(({ subject }) => lacksTimelySuccess(subject, timeline))?.subject.name;
-  if (untimed !== undefined)
-    return {
-      notChecked: `too little load followed the last fault to show whether ${untimed} recovered within \`recover\``,
-    };
   const wholes = series.filter(({ pod, account }) => (pod ?? account) === undefined);
   const lastMs = wholes.reduce(
     (last, { seconds }) => Math.min(last, seconds.findLast(({ good }) => good > 0)?.lastDueMs ?? last),

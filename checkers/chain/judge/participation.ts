@@ -37,7 +37,8 @@ function findingOf(run: ChainRun, findings: ChainFindings): PropertyFinding {
   const tenures = sets ? tenuresOf(judged, seating.blocks, sets) : [];
   const finding = judgeJailings(run, tenures) ?? reportSilence(run, seating, outcomes);
   // Without one growing chain, a validator has no blocks to take part in.
-  if (finding?.violation === undefined && findings.held.recovery === undefined)
+  const isGrowing = findings.held.recovery !== undefined || growsDespiteWaiver(check);
+  if (finding?.violation === undefined && !isGrowing)
     return { notChecked: `the ${run.terms.chain} was not shown to work at the end` };
   if (finding !== undefined) return finding;
   if (outcomes.length === 0) {
@@ -65,6 +66,12 @@ function findingOf(run: ChainRun, findings: ChainFindings): PropertyFinding {
   const rest = others === 0 ? "" : `; ${plural(others, "other")} left the set or are not judged`;
   const when = faultsToMs > -never ? "after the last fault" : "at the end of the load";
   return { held: `${plural(seated.length, "validator")} ${verb} ${when}${rest}` };
+}
+
+/** A waiver of `recovery` must not hide an undecided validator of a chain that still makes blocks. */
+function growsDespiteWaiver({ settings, finals, timeline }: ChainRun["lastChecks"][0]): boolean {
+  const lastMs = finals.steps.at(-1)?.atMs ?? -never;
+  return settings.waived.includes("recovery") && lastMs > Math.max(timeline.loadToMs, timeline.faultsToMs);
 }
 
 function reportSilence(

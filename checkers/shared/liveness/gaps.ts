@@ -126,6 +126,7 @@ function judgeInterruptions(subject: Subject, gaps: readonly Gap[], usual: Usual
   const minHoldMs = subject.isStrict ? limits.minHoldMs : 0;
   let streak: { readonly fromMs: number; readonly toMs: number }[] = [];
   let untilMs = -never;
+  let followsRelapse = false;
   for (const gap of gaps) {
     const fromMs = Math.max(gap.fromMs, faultsToMs);
     const toMs = gap.toMs === never ? gap.provedToMs : gap.toMs;
@@ -133,7 +134,9 @@ function judgeInterruptions(subject: Subject, gaps: readonly Gap[], usual: Usual
     if (toMs - fromMs <= usual.limitMs || !(isRelapse || continuesLoad)) continue;
     if (fromMs > untilMs) streak = [];
     streak.push({ fromMs, toMs });
-    const owedMs = Math.max(0, untilMs - fromMs) + holdMsAfter(toMs - fromMs);
+    // The faults explain a slow return, so its length does not count against later pauses.
+    const owedMs = (followsRelapse ? Math.max(0, untilMs - fromMs) : 0) + holdMsAfter(toMs - fromMs);
+    followsRelapse = isRelapse;
     untilMs = toMs + Math.min(limits.maxHoldMs, Math.max(owedMs, isRelapse ? minHoldMs : 0));
   }
   const [first, last] = [streak[0], streak.at(-1)];

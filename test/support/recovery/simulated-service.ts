@@ -36,6 +36,7 @@ export interface SimulatedService {
   readonly fault?: { readonly from: number; readonly to: number } | null;
   readonly conductorDownUntilMs?: number;
   readonly waive?: string[];
+  readonly recoverMs?: number;
   /** False for a connector that ignores `context.endpoint`. */
   readonly targetsEndpoints?: boolean;
   /** Returns an error code, `declined` if the client tries the next pod, or undefined for a success. */
@@ -110,6 +111,7 @@ export async function judgeService(service: SimulatedService) {
     actions: [],
     objectives: [],
     waive,
+    recover: service.recoverMs,
   };
   const experiment = written as unknown as Experiment;
   const recovery = recoverySettingsOf(experiment, systemOf(experiment.network));

@@ -45,6 +45,13 @@ test("a validator that is silent for too few blocks makes the run invalid", asyn
   expect([verdict, states.participation]).toEqual(["invalid", "unknown"]);
 });
 
+test("a waiver of `recovery` does not hide a validator that may be silent", async () => {
+  const slow = (height: number) => ({ proposer: (height < 6 ? all : without("v3"))[height % (height < 6 ? 4 : 3)] });
+  const dropsLater = (_: string, sentMs: number) => (sentMs < 5_000 ? [7] : []);
+  const { states } = await judge(slow, { blockMs: 6_000, waive: ["recovery"], inclusionHeights: dropsLater });
+  expect(states.participation).toBe("unknown");
+});
+
 test("a validator that signs but never proposes again fails the run", async () => {
   const { verdict, texts } = await judge((height) => ({ ...v3FallsSilent(height), signers: all }));
   expect([verdict, texts.participation]).toEqual(["fail", expect.stringContaining("member-3 did not propose")]);

@@ -242,3 +242,8 @@ test("a member that a request removes need not be ready, serve or know the leade
   });
   expect(result).toMatchObject({ verdict: "pass", waitedMs: 0 });
 });
+
+test("a run is invalid if no operation was sent in the time that `recover` allows", async () => {
+  const { verdict, texts } = await judgeService({ perSecond: 0.2, recoverMs: 2_000 });
+  expect([verdict, texts.service]).toEqual(["invalid", expect.stringContaining("too little load followed")]);
+});
