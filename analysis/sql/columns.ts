@@ -71,6 +71,10 @@ export const sqlTables = (): Readonly<Record<string, SqlTable>> => ({
       column("service_us", "BIGINT", "completed_us - sent_us: what a driver that waits for answers would report"),
     ],
   },
+  recovery_events: {
+    description: "One row per operation of the recovery phase, which counts toward no metric.",
+    columns: [run, ...fromParquet(eventColumns)],
+  },
   workers: {
     description: "One row per worker: its location, clock and health in the measure phase.",
     columns: [

@@ -93,7 +93,7 @@ export class ResultsDatabase {
     await this.#insert("placements", runs.flatMap(placementRows));
     await this.#insert("series", runs.flatMap(seriesRows));
     await this.#insert("links", runs.flatMap(linkRows));
-    const stored = { events: { columns: eventColumns }, ...systemTables() };
+    const stored = { events: { columns: eventColumns }, recovery_events: { columns: eventColumns }, ...systemTables() };
     const files: string[] = [];
     for (const [name, { columns }] of Object.entries(stored)) {
       files.push(...(await this.#createParquetView(name, runs, columns)));
