@@ -1,15 +1,19 @@
+import TinyQueue from "tinyqueue";
 import type { Clock } from "../../workloads/core/clock.ts";
 
 interface Timer {
   readonly atUs: number;
-  readonly callback: () => void;
+  /** Timers for the same time run in the order in which they were scheduled. */
+  readonly order: number;
+  /** Undefined once the timer is canceled. */
+  callback: (() => void) | undefined;
 }
 
 /** A clock that jumps from one timer to the next, which makes measured durations exact. */
 export class VirtualClock implements Clock {
   #nowUs: number;
-  /** The next timer is last, because most timers are added and removed near it. */
-  readonly #timers: Timer[] = [];
+  #scheduled = 0;
+  readonly #timers = new TinyQueue<Timer>([], (one, other) => one.atUs - other.atUs || one.order - other.order);
 
   constructor(nowUs = 0) {
     this.#nowUs = nowUs;
@@ -20,13 +24,11 @@ export class VirtualClock implements Clock {
   }
 
   schedule(atUs: number, callback: () => void): () => void {
-    const timer = { atUs: Math.max(atUs, this.#nowUs), callback };
-    const later = this.#timers.findLastIndex((other) => other.atUs > timer.atUs);
-    if (later === this.#timers.length - 1) this.#timers.push(timer);
-    else this.#timers.splice(later + 1, 0, timer);
+    this.#scheduled += 1;
+    const timer: Timer = { atUs: Math.max(atUs, this.#nowUs), order: this.#scheduled, callback };
+    this.#timers.push(timer);
     return () => {
-      const index = this.#timers.indexOf(timer);
-      if (index >= 0) this.#timers.splice(index, 1);
+      timer.callback = undefined;
     };
   }
 
@@ -47,8 +49,9 @@ export class VirtualClock implements Clock {
         await end;
         return;
       }
-      const timer = this.#timers.pop();
-      if (timer === undefined) {
+      let timer = this.#timers.pop();
+      while (timer !== undefined && timer.callback === undefined) timer = this.#timers.pop();
+      if (timer?.callback === undefined) {
         throw new Error("the work is not done, but no timers remain");
       }
       this.#nowUs = timer.atUs;
