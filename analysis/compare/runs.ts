@@ -1,6 +1,7 @@
 import type { Histogram } from "hdr-histogram-js";
 import type { RunRecord } from "../../schema/results/comparison.ts";
-import type { Environment, WorkerResult } from "../../schema/results/run-files.ts";
+import type { Environment } from "../../schema/results/environment.ts";
+import type { WorkerResult } from "../../schema/results/run-files.ts";
 import type { Summary } from "../../schema/results/summary.ts";
 import type { CompleteRun } from "../measured-run.ts";
 import { failingOperations } from "../metrics/success.ts";

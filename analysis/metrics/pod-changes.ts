@@ -1,5 +1,6 @@
+import type { Environment } from "../../schema/results/environment.ts";
 import { podChanges } from "../../schema/results/pod-changes.ts";
-import type { ConductorResult, Environment } from "../../schema/results/run-files.ts";
+import type { ConductorResult } from "../../schema/results/run-files.ts";
 import type { ObjectiveResult, PodChange } from "../../schema/results/summary.ts";
 import { exemptPods } from "../../schema/run/spec.ts";
 import type { MeasuredRun, RunExecution } from "../measured-run.ts";

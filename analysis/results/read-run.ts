@@ -6,12 +6,11 @@ import type { Experiment } from "../../schema/experiment.ts";
 import { parseExperiment } from "../../schema/load.ts";
 import { type LogLine, logFile } from "../../schema/logs/log-format.ts";
 import { crashReport } from "../../schema/logs/restart-loops.ts";
+import { type Environment, environmentSchema } from "../../schema/results/environment.ts";
 import {
   type ConductorResult,
   conductorResultSchema,
   conductorResultVersion,
-  type Environment,
-  environmentSchema,
   type OperationResult,
   recoveryEventsFile,
   type WorkerResult,

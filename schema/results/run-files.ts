@@ -6,7 +6,6 @@ import { faultEvidenceSchema } from "../run/spec.ts";
 import { connectorExceptionSchema } from "./connector-exceptions.ts";
 import { failureGroupSchema } from "./failures.ts";
 import { memorySeriesSchema } from "./memory.ts";
-import { nodeIncidentSchema } from "./node-incidents.ts";
 import { replayEvidenceSchema } from "./replay.ts";
 
 /**
@@ -17,7 +16,7 @@ import { replayEvidenceSchema } from "./replay.ts";
  * - `workers/<i>/replication.parquet` (one row per acknowledged write and member), if replication was tracked.
  * - `tables.sha256`: checksums of the Parquet files. Absent in older results.
  * - `conductor.json` ({@link conductorResultSchema}): the start time, workers, fault evidence and network pods.
- * - `environment.json` ({@link environmentSchema}).
+ * - `environment.json` (see environment.ts).
  * - `traces.json` and `metrics.json` (see telemetry-files.ts), if the experiment enables traces or Prometheus.
  * - `logs.jsonl` (see schema/logs/log-format.ts), if the experiment stores member logs.
  * - `summary.json` (see summary.ts) and `report.html`, which analysis/ generates from the files above.
@@ -378,34 +377,3 @@ export const conductorResultSchema = z.strictObject({
   connectorExceptions: z.array(connectorExceptionSchema).optional(),
 });
 export type ConductorResult = z.output<typeof conductorResultSchema>;
-
-/** The environment of a run: its cluster, nodes and images. The summary includes it unchanged. */
-export const environmentSchema = z.strictObject({
-  target: z.string(),
-  context: z.string(),
-  kubernetes: z.string(),
-  nodes: z.array(
-    z.strictObject({
-      name: z.string(),
-      cpu: z.string(),
-      memory: z.string(),
-      kernel: z.string(),
-      os: z.string(),
-      runtime: z.string(),
-      /** The node's zone label, if it has one. */
-      zone: z.string().optional(),
-    }),
-  ),
-  /** Failures of nodes that had pods of the experiment during the run; absent if there were none. */
-  nodeIncidents: z.array(nodeIncidentSchema).optional(),
-  /** The first error that interrupted the watch of the nodes during the load; absent if there was none. */
-  nodeWatchProblem: z.string().optional(),
-  /** The source file and line of each uncaught exception of the connector, by its frames; absent if there were none. */
-  connectorLocations: z.record(z.string(), z.string()).optional(),
-  images: z.array(z.strictObject({ name: z.string(), image: z.string(), digest: z.string().nullable() })),
-  versions: z.record(z.string(), z.string()),
-  /** Runs of earlier versions may have "orrery", a substitute for Pulumi's official plugin. */
-  kubernetesPlugin: z.enum(["official", "orrery"]),
-  networkPolicyEnforced: z.boolean(),
-});
-export type Environment = z.output<typeof environmentSchema>;

@@ -1,9 +1,10 @@
 import { z } from "zod";
 import { podRecordSchema } from "../network/member-pods.ts";
 import { metricKinds } from "../objectives/metric-names.ts";
+import { environmentSchema } from "./environment.ts";
 import { failureGroupSchema } from "./failures.ts";
 import { percentilesMs } from "./percentiles.ts";
-import { environmentSchema, referenceSchema } from "./run-files.ts";
+import { referenceSchema } from "./run-files.ts";
 import { faultSummarySchema, linksSummarySchema } from "./summary-faults.ts";
 import {
   durabilitySummarySchema,

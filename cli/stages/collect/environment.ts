@@ -1,7 +1,7 @@
 import type { KubeConfig } from "@kubernetes/client-node";
 import { zoneLabel } from "../../../schema/placement/zones.ts";
+import { type Environment, environmentSchema } from "../../../schema/results/environment.ts";
 import type { NodeObservations } from "../../../schema/results/node-incidents.ts";
-import { type Environment, environmentSchema } from "../../../schema/results/run-files.ts";
 import { coreApi, serverVersion } from "../../../targets/kube-client.ts";
 import { longRunningStatuses } from "../../../workloads/conductor/pod.ts";
 import { nodeFailureBetween } from "../../cluster/node-health.ts";

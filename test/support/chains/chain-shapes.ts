@@ -1,18 +1,4 @@
-import { decideVerdict } from "../../../analysis/verdict.ts";
-import { sleepUntil } from "../../../workloads/core/clock.ts";
-import { type BlockReader, NoBlockError, UnreadableResponseError } from "../../../workloads/core/connector.ts";
-import { judgeService } from "../recovery/simulated-service.ts";
-import { VirtualClock } from "../virtual-clock.ts";
-import {
-  judgeObserved,
-  loadFromMs,
-  randomOf,
-  readRecordings,
-  recordLoad,
-  recoveryToMs,
-  sendTimes,
-  specOf,
-} from "./simulated-chain.ts";
+import { loadFromMs, randomOf, recoveryToMs, sendTimes } from "./simulated-chain.ts";
 
 /** The settings of a simulated chain. They cover the ways in which chains without defects can differ. */
 export interface Shape {
@@ -100,10 +86,10 @@ interface SimulatedBlock {
   readonly parent: string;
   readonly transactions: readonly string[];
 }
-type Branch = readonly SimulatedBlock[];
+export type Branch = readonly SimulatedBlock[];
 
 /** A member's view of the chain: the part of a branch that existed at a given time. */
-interface View {
+export interface View {
   readonly branch: Branch;
   readonly atMs: number;
   /** The time at which finalization stopped. */
@@ -112,7 +98,6 @@ interface View {
 
 const beginMs = -5_000;
 const horizonMs = recoveryToMs + 40_000;
-const keptMs = 6_000;
 
 /** Builds the branches of one chain. */
 class Branches {
@@ -165,7 +150,7 @@ class Branches {
 }
 
 /** Returns the number of a branch's blocks that existed at a given time. */
-function countAt(branch: Branch, atMs: number): number {
+export function countAt(branch: Branch, atMs: number): number {
   let low = 0;
   let high = branch.length;
   while (low < high) {
@@ -177,20 +162,20 @@ function countAt(branch: Branch, atMs: number): number {
 }
 
 /** Returns the number of final blocks in a view. */
-function finalCount({ depth, epochMs }: Shape, { branch, atMs, finalAtMs = atMs }: View): number {
+export function finalCount({ depth, epochMs }: Shape, { branch, atMs, finalAtMs = atMs }: View): number {
   if (epochMs > 0) return countAt(branch, Math.floor(Math.min(atMs, finalAtMs) / epochMs) * epochMs);
   return Math.max(0, countAt(branch, atMs) - depth);
 }
 
 /** A simulated chain, possibly with a defect. It provides each member's view of the chain at any time. */
-interface Simulation {
+export interface Simulation {
   view(member: number, ms: number): View | undefined;
   isAcknowledged(sentMs: number): boolean;
   /** The validator that takes no part in the blocks from a given time on. */
   readonly silent?: { readonly member: number; readonly fromMs: number };
 }
 
-const accountOf = (sentMs: number): string => `account-${Math.floor(sentMs / 250) % 4}`;
+export const accountOf = (sentMs: number): string => `account-${Math.floor(sentMs / 250) % 4}`;
 
 /** Returns the time by which a branch's block is final and has been readable for several polls. */
 function visibleAtMs(shape: Shape, branch: Branch, index: number): number {
@@ -219,7 +204,7 @@ function forkAt(
   return isTooLate ? forkAt(shape, branches, main, atMs - 1_000, sharesSlots) : { side, rest, visibleMs };
 }
 
-function simulate(shape: Shape, defect: Defect | undefined, seed: number): Simulation {
+export function simulate(shape: Shape, defect: Defect | undefined, seed: number): Simulation {
   const { between, oneOf } = randomOf(seed + 13);
   const branches = new Branches(shape, seed);
   const atMs = between(3_500, 9_000);
@@ -292,124 +277,5 @@ function simulate(shape: Shape, defect: Defect | undefined, seed: number): Simul
   return {
     view: (member, ms) => (member === victim && ms < returnsMs ? viewOf(side, member, ms) : correctView(member, ms)),
     isAcknowledged: always,
-  };
-}
-
-/** Selects how a request fails, if at all. `height` is absent in a request for the head or the final height. */
-export type Disturbance = (member: number, ms: number, height?: number) => "silent" | "refused" | "absent" | undefined;
-
-/** Returns the validators of the block at an index. Every seventh vote is too late for its block. */
-function validatorsOf({ members, names }: Shape, index: number, atMs: number, silent: Simulation["silent"]) {
-  const all = Array.from({ length: members }, (_, member) => member);
-  const active = all.filter((member) => member !== silent?.member || atMs < silent.fromMs);
-  const signers = active.filter((member) => (index + 3 * member) % 7 !== 0).map((member) => `v${member}`);
-  return { proposer: `v${active[index % active.length]}`, ...(names === "signers" && { signers }) };
-}
-
-function readerOf(
-  shape: Shape,
-  { view, silent }: Simulation,
-  clock: VirtualClock,
-  disturb: Disturbance | undefined,
-): BlockReader {
-  const viewFor = (member: number, height?: number): View => {
-    const ms = clock.nowUs() / 1000;
-    const disturbance = disturb?.(member, ms, height);
-    const memberView = view(member, ms);
-    if (memberView === undefined || disturbance === "silent") throw new Error("connection refused");
-    if (disturbance === "refused") throw new UnreadableResponseError("status 429");
-    if (disturbance === "absent") throw new NoBlockError("status 404");
-    return memberView;
-  };
-  const heightOf = (branch: Branch, count: number) => branch[count - 1]?.height ?? 0;
-  return {
-    head: async ({ ordinal }) => {
-      const { branch, atMs } = viewFor(ordinal);
-      return heightOf(branch, countAt(branch, atMs));
-    },
-    ...(shape.epochMs > 0 && {
-      final: async ({ ordinal }) => {
-        const memberView = viewFor(ordinal);
-        return heightOf(memberView.branch, finalCount(shape, memberView));
-      },
-    }),
-    block: async ({ ordinal }, height) => {
-      if (shape.slotMs < 100) await sleepUntil(clock, clock.nowUs() + 30_000);
-      const { branch, atMs } = viewFor(ordinal, height);
-      const { indexLag, emptyHeights } = shape;
-      const indexed = indexLag === "block" ? countAt(branch, atMs) - 1 : countAt(branch, atMs - indexLag);
-      let index = indexed - 1;
-      while (index >= 0 && (branch[index]?.height ?? 0) > height) index -= 1;
-      const block = branch[index];
-      const isPruned = shape.prunes && ordinal > 0 && index < indexed - shape.depth - keptMs / shape.slotMs;
-      const isRepeated = emptyHeights === "previous" && index < indexed - 1;
-      if (block === undefined || isPruned || (block.height !== height && !isRepeated))
-        throw emptyHeights === "error" ? new UnreadableResponseError("error -32007") : new NoBlockError("status 404");
-      return {
-        hash: block.hash,
-        transactions: block.transactions,
-        ...(shape.hasParents && { parent: block.parent }),
-        ...(shape.names && { validators: () => validatorsOf(shape, index, block.atMs, silent) }),
-      };
-    },
-  };
-}
-
-/** Runs the real recorder against a chain of the given shape, with an optional defect at a random time. */
-export async function observeShape(shape: Shape, defect: Defect | undefined, seed: number, disturb?: Disturbance) {
-  const clock = new VirtualClock();
-  const simulation = simulate(shape, defect, seed);
-  const spec = specOf(shape.members, shape.depth);
-  if (shape.isArchive) spec.chain.isArchive = true;
-  const send = (sentMs: number) => ({
-    transaction: `tx-${sentMs}`,
-    ok: simulation.isAcknowledged(sentMs),
-    sender: accountOf(sentMs),
-  });
-  const recordings = await recordLoad(
-    spec,
-    clock,
-    readerOf(shape, simulation, clock, disturb),
-    shape.workers,
-    send,
-    withLossObjective,
-  );
-  return { spec, observations: await readRecordings(spec, recordings) };
-}
-
-export const withLossObjective = { faults: [], objectives: [{ metric: "lost_transactions", max: 0 }] };
-
-export async function judgeShape(...args: Parameters<typeof observeShape>) {
-  const { spec, observations } = await observeShape(...args);
-  return judgeObserved(spec, observations, withLossObjective);
-}
-
-/**
- * Returns a random chain on which a defect can occur. A chain that stops after the load gives a slow member the time to
- * catch up, and a silent validator needs blocks that name it.
- */
-export function shapeFor(defect: Defect | undefined, seed: number): Shape {
-  const shape = randomShape(seed);
-  if (defect === "slow member") return { ...shape, hasEmptyBlocks: true };
-  return defect === "silent validator" ? { names: "signers", ...shape, hasEmptyBlocks: true } : shape;
-}
-
-/**
- * Judges a chain and the containers that run it. Without that defect, a container is unready for up to 40 s. Only
- * some runs have an objective on lost transactions, because the other defects must be found without one.
- */
-export async function judgeNetwork(shape: Shape, defect: Defect | undefined, seed: number) {
-  const { between, oneOf } = randomOf(seed + 29);
-  const { spec, observations } = await observeShape(shape, defect, seed);
-  const hasObjective = defect === "dropped transaction" || oneOf(true, false);
-  const chain = judgeObserved(spec, observations, hasObjective ? withLossObjective : { faults: [], objectives: [] });
-  const from = between(1_000, 29_000);
-  const to = defect === "hung container" ? Number.POSITIVE_INFINITY : from + between(0, 40_000);
-  const pods = await judgeService({ members: shape.members, perSecond: 2, fault: null, unready: { from, to } });
-  return {
-    verdict: decideVerdict({ failures: [], objectives: [], properties: [...chain.properties, ...pods.properties] })
-      .verdict,
-    states: { ...chain.states, ...pods.states },
-    texts: { ...chain.texts, ...pods.texts },
   };
 }

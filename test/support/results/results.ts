@@ -2,12 +2,8 @@ import { mkdir, readFile, truncate, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { asyncBufferFromFile, parquetReadObjects } from "hyparquet";
 import { stringify } from "yaml";
-import {
-  type ConductorResult,
-  type Environment,
-  eventColumns,
-  type WorkerResult,
-} from "../../../schema/results/run-files.ts";
+import type { Environment } from "../../../schema/results/environment.ts";
+import { type ConductorResult, eventColumns, type WorkerResult } from "../../../schema/results/run-files.ts";
 import { type RunSpec, runSpecVersion } from "../../../schema/run/spec.ts";
 import { conductorOf } from "./conductor-results.ts";
 import { endpointsOf, planLinkAgents, planLinkFaults, type SimulatedLinks } from "./link-results.ts";

@@ -1,15 +1,12 @@
 import { describe, expect, test } from "vitest";
+import { type Defect, defects, plainShape, randomShape } from "../../../support/chains/chain-shapes.ts";
 import {
-  type Defect,
-  defects,
   judgeNetwork,
   judgeShape,
   observeShape,
-  plainShape,
-  randomShape,
   shapeFor,
   withLossObjective,
-} from "../../../support/chains/chain-shapes.ts";
+} from "../../../support/chains/judge-shapes.ts";
 import { judgeObserved } from "../../../support/chains/simulated-chain.ts";
 import { caseCount } from "../../../support/slice.ts";
 

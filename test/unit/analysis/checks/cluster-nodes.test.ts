@@ -6,7 +6,7 @@ import { conclusion } from "../../../../analysis/report/conclusion.ts";
 import { renderReport } from "../../../../analysis/report/html/run-page.ts";
 import { analyseRun } from "../../../../analysis/summary.ts";
 import type { PodRecord } from "../../../../schema/network/member-pods.ts";
-import type { Environment } from "../../../../schema/results/run-files.ts";
+import type { Environment } from "../../../../schema/results/environment.ts";
 import { podRecord } from "../../../support/results/conductor-results.ts";
 import { startAtMs } from "../../../support/results/operation-results.ts";
 import { editJson, makeRunFolder, type RunOptions } from "../../../support/results/results.ts";

@@ -1,16 +1,8 @@
 import { describe, expect, test } from "vitest";
 import type { ChainObservations } from "../../../../checkers/chain/read-observations.ts";
 import { type ChainTableName, chainTables } from "../../../../checkers/chain/tables.ts";
-import {
-  type Defect,
-  type Disturbance,
-  defects,
-  judgeShape,
-  observeShape,
-  plainShape,
-  type Shape,
-  withLossObjective,
-} from "../../../support/chains/chain-shapes.ts";
+import { type Defect, defects, plainShape, type Shape } from "../../../support/chains/chain-shapes.ts";
+import { type Disturbance, judgeShape, observeShape, withLossObjective } from "../../../support/chains/judge-shapes.ts";
 import { judgeObserved } from "../../../support/chains/simulated-chain.ts";
 import { sliceOf } from "../../../support/slice.ts";
 

@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { judgeShape, observeShape, plainShape } from "../../../support/chains/chain-shapes.ts";
+import { plainShape } from "../../../support/chains/chain-shapes.ts";
+import { judgeShape, observeShape } from "../../../support/chains/judge-shapes.ts";
 import {
   judgeObserved,
   judgeSimulated,

@@ -1,0 +1,33 @@
+import { z } from "zod";
+import { nodeIncidentSchema } from "./node-incidents.ts";
+
+/** The environment of a run: its cluster, nodes and images. The summary includes it unchanged. */
+export const environmentSchema = z.strictObject({
+  target: z.string(),
+  context: z.string(),
+  kubernetes: z.string(),
+  nodes: z.array(
+    z.strictObject({
+      name: z.string(),
+      cpu: z.string(),
+      memory: z.string(),
+      kernel: z.string(),
+      os: z.string(),
+      runtime: z.string(),
+      /** The node's zone label, if it has one. */
+      zone: z.string().optional(),
+    }),
+  ),
+  /** Failures of nodes that had pods of the experiment during the run; absent if there were none. */
+  nodeIncidents: z.array(nodeIncidentSchema).optional(),
+  /** The first error that interrupted the watch of the nodes during the load; absent if there was none. */
+  nodeWatchProblem: z.string().optional(),
+  /** The source file and line of each uncaught exception of the connector, by its frames; absent if there were none. */
+  connectorLocations: z.record(z.string(), z.string()).optional(),
+  images: z.array(z.strictObject({ name: z.string(), image: z.string(), digest: z.string().nullable() })),
+  versions: z.record(z.string(), z.string()),
+  /** Runs of earlier versions may have "orrery", a substitute for Pulumi's official plugin. */
+  kubernetesPlugin: z.enum(["official", "orrery"]),
+  networkPolicyEnforced: z.boolean(),
+});
+export type Environment = z.output<typeof environmentSchema>;
