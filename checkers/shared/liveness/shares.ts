@@ -1,7 +1,7 @@
 /** Compares the share of good events. */
 import { cautiousShare, chanceAtShare, chanceOfDecline } from "./chance.ts";
 import { holdMsAfter, limits, never } from "./limits.ts";
-import { type Counts, held, none, type Outcome, plus, type Subject, type WorkEvent } from "./subject.ts";
+import { type Counts, held, none, type Outcome, plus, type Subject, totalOf, type WorkEvent } from "./subject.ts";
 import { deadlineOf, endOfStart, isUndisturbed, startOfEnd, type Timeline } from "./timeline.ts";
 
 /** Returns the events of the start. The start extends past faults for as long as that shows a higher share. */
@@ -72,6 +72,13 @@ function lastShortfall(events: readonly WorkEvent[], least: number, timeline: Ti
   return { shortfall, wasNormalAtEnd };
 }
 
+/** Returns the probabilities that bad luck at the end, and good luck at the start, explain the difference. */
+function chancesOf(end: Counts, usual: number, start: Counts) {
+  const chance = chanceAtShare(end, usual);
+  const luckAtStart = start === none || chance >= limits.suspicionLevel ? 0 : chanceOfDecline(start, end);
+  return { chance, luckAtStart, isSuspect: Math.max(chance, luckAtStart) < limits.suspicionLevel };
+}
+
 /** @param own, peers The results of {@link usualCountsOf} for the subject, and their total for its peers */
 export function judgeShare(subject: Subject, own: Counts, peers: Counts, timeline: Timeline): Outcome {
   const { usual, least, start } = standardOf(subject, own, peers);
@@ -79,9 +86,7 @@ export function judgeShare(subject: Subject, own: Counts, peers: Counts, timelin
   if (shortfall === undefined) return held;
   const { fromMs, toMs, counts } = shortfall;
   const end = plus(counts, shortfall.since);
-  const chance = chanceAtShare(end, usual);
-  const luckAtStart = start === none || chance >= limits.suspicionLevel ? 0 : chanceOfDecline(start, end);
-  const isSuspect = Math.max(chance, luckAtStart) < limits.suspicionLevel;
+  const { chance, luckAtStart, isSuspect } = chancesOf(end, usual, start);
   // A lucky start easily explains a small decline, but hardly a large one.
   const isLarge = end.good < limits.keptShare * usual * (end.good + end.bad);
   const isProved = isSuspect && chance < limits.proofLevel && (isLarge || luckAtStart < limits.suspicionLevel ** 2);
@@ -98,5 +103,11 @@ export function judgeShare(subject: Subject, own: Counts, peers: Counts, timelin
   const untilMs = Math.max(fromMs + subject.deadlineMs, deadlineOf(timeline, workedMs, subject.deadlineMs));
   const finding = { kind: "share", fromMs, toMs, end: counts, start, isFromPeers: start === peers } as const;
   const lasts = toMs >= Math.max(untilMs, subject.mayBeIdle ? -never : timeline.loadToMs);
-  return isProved && lasts ? { state: "violated", finding } : { state: "pending", finding, untilMs };
+  if (!isProved || !lasts) return { state: "pending", finding, untilMs };
+  // A few ordinary failures can prolong the shortfall of an outage that is over, but the outage proves nothing about them.
+  const later = subject.events.filter(({ dueMs }) => dueMs > (fromMs + toMs) / 2);
+  const recent = totalOf(later);
+  const hasImproved =
+    !chancesOf(recent, usual, start).isSuspect && chanceAtShare(end, cautiousShare(recent)) < limits.proofLevel;
+  return hasImproved ? judgeShare({ ...subject, events: later }, own, peers, timeline) : { state: "violated", finding };
 }
