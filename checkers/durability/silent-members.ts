@@ -4,11 +4,12 @@ import { faultTraits } from "../../schema/faults/faults.ts";
 import type { Summary } from "../../schema/results/summary.ts";
 import { endOfFault, membersWithoutReads, readBackPods } from "../../schema/run/spec.ts";
 import { memberRecoveryMs } from "../../schema/run/time-limits.ts";
+import { systemOf } from "../../schema/systems/index.ts";
 
 interface SilentMembers {
   /** The members that returned fewer than half of the keys that were requested from them. */
   readonly silent: readonly number[];
-  /** The members that served the load but then returned no keys, with no fault in the experiment to explain it. */
+  /** The members that returned no keys, unlike during the load or unlike most others, with no fault to explain it. */
   readonly unexplained: readonly number[];
 }
 
@@ -23,12 +24,18 @@ export function findSilentMembers(run: MeasuredRun, totals: NonNullable<Summary[
   const onlyLeaderAnswers = hasLeader(run) && ordinals.length - silent.length <= 1;
   if (silent.length === 0 || onlyLeaderAnswers) return { silent, unexplained: [] };
   const served = new Set<number>();
-  forEachOperation(run.workers, ({ ok, endpoint }) => {
+  const hasRead = new Set<number>();
+  const { writes } = systemOf(run.experiment.network);
+  forEachOperation(run.workers, ({ ok, endpoint, name }) => {
     if (ok) served.add(endpoint);
+    if (ok && !writes.includes(name)) hasRead.add(endpoint);
   });
-  const unexplained = silent.filter(
-    (ordinal) => !keysReturned.get(ordinal) && served.has(ordinal) && !mayBeDown(run, ordinal),
-  );
+  // A member that refused reads from the start can only be compared with its peers.
+  const mostHaveRead = 2 * hasRead.size > ordinals.length;
+  const shouldAnswer = (ordinal: number): boolean =>
+    (served.has(ordinal) && !mayBeDown(run, ordinal)) ||
+    (mostHaveRead && !hasRead.has(ordinal) && !isKeptDown(run, ordinal));
+  const unexplained = silent.filter((ordinal) => !keysReturned.get(ordinal) && shouldAnswer(ordinal));
   return { silent, unexplained };
 }
 
@@ -52,11 +59,14 @@ const finalSize = ({ conductor }: MeasuredRun): number =>
 const hasLeader = ({ experiment: { network } }: MeasuredRun): boolean =>
   "role" in network && network.role !== undefined;
 
+const faultsOn = ({ conductor }: MeasuredRun, ordinal: number) =>
+  conductor.faults.filter(({ members }) => members.length === 0 || members.some((one) => one.ordinal === ordinal));
+
+const isKeptDown = (run: MeasuredRun, ordinal: number): boolean =>
+  faultsOn(run, ordinal).some((fault) => endOfFault(fault) === null);
+
 /** Returns true if a fault that may have affected the member did not end well before the read-back. */
-function mayBeDown({ conductor, spec, measureFromMs }: MeasuredRun, ordinal: number): boolean {
-  const readBackAtMs = measureFromMs + spec.phases.measureMs + spec.phases.cooldownMs;
-  return conductor.faults.some((fault) => {
-    const isAffected = fault.members.length === 0 || fault.members.some((member) => member.ordinal === ordinal);
-    return isAffected && (endOfFault(fault) ?? readBackAtMs) > readBackAtMs - memberRecoveryMs;
-  });
+function mayBeDown(run: MeasuredRun, ordinal: number): boolean {
+  const readBackAtMs = run.measureFromMs + run.spec.phases.measureMs + run.spec.phases.cooldownMs;
+  return faultsOn(run, ordinal).some((fault) => (endOfFault(fault) ?? readBackAtMs) > readBackAtMs - memberRecoveryMs);
 }

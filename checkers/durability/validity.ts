@@ -114,8 +114,9 @@ function convergenceEvidence(run: MeasuredRun, totals: Totals): Evidence {
   const text = `${membersText(silent, totals.members)} answered for few or no keys, so missing writes cannot be detected there.`;
   if (isRequired) return { unknown: [...unknown, { text, fix: fixes.serve }] };
   if (unexplained.length === 0) return { notChecked: text };
-  const stopped = `${membersText(unexplained, totals.members)} answered during the load but not after it, and may have stopped serving.`;
-  return { unknown: [{ text: stopped, fix: fixes.serve }] };
+  const stopped = `${membersText(unexplained, totals.members)} returned no key after the load, and may have stopped serving.`;
+  const fix = `${fixes.serve} If a member serves no reads by design, as a witness does, waive \`convergence\`.`;
+  return { unknown: [{ text: stopped, fix }] };
 }
 
 function overruledWarnings({ workers }: MeasuredRun): EvidenceGap[] {

@@ -108,10 +108,18 @@ describe("the convergence property, when a member returns no keys in the read-ba
     });
   });
 
-  test("is not checked if the member never served the load, unless there is an objective on missing_writes", async () => {
+  test("is unknown if the member never served a read, although most members did", async () => {
+    const editOperations = changeOperations(({ endpoint }) => endpoint === 2, { endpoint: 0 });
+    expect(await states({ editWorker: withSilentMembers(2), editOperations })).toMatchObject({
+      verdict: "invalid",
+      convergence: "unknown",
+    });
+  });
+
+  test("is not checked if most members never served the load, unless there is an objective on missing_writes", async () => {
     const options = {
-      editWorker: withSilentMembers(2),
-      editOperations: changeOperations(({ endpoint }) => endpoint === 2, { endpoint: 0 }),
+      editWorker: withSilentMembers(1, 2),
+      editOperations: changeOperations(() => true, { endpoint: 0 }),
     };
     expect(await states(options)).toMatchObject(notChecked);
     const objectives = [{ metric: "missing_writes", max: 0 }];
