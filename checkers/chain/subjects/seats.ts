@@ -1,5 +1,6 @@
 /** Determines which validators should have taken part in each block, and with what weight. */
 import { withoutGroupPods } from "../../../schema/network/groups.ts";
+import { limits } from "../../shared/liveness/limits.ts";
 import { appearances, proposerIn, type SignedBlock, signedBlocksOf } from "../signed-blocks.ts";
 import { type SetHistory, setAt, setHistoryOf } from "../validator-sets.ts";
 import type { ChainContext } from "./context.ts";
@@ -98,6 +99,11 @@ function seatingFromBlocks(read: readonly SignedBlock[], context: ChainContext):
   const validators = [...named]
     .filter((name) => seats.has(name) || !mayRemove)
     .map((name) => [name, stateOf(name)] as const);
+  const hasOtherValidator = (block: SignedBlock) => block.validators?.some((name) => name !== "" && !named.has(name));
+  // The rotation of a committee may not have reached every member yet.
+  const mayJoin = lists.size > 0 && !mayRemove && (chain.statesWeights || read.some(hasOtherValidator));
+  for (let count = 1; mayJoin && count <= voting.length - named.size; count += 1)
+    validators.push([`${unnamedPrefix}${missing + count}`, "replaced"]);
   return { blocks, validators: new Map(validators), unseen: isSizeKnown ? 0 : missing };
 }
 
@@ -110,8 +116,16 @@ function weightsOf(
   const known = new Map(members.flatMap(({ name = "", weight }) => (names.has(name) ? [[name, weight]] : [])));
   const remaining = members.filter(({ name = "" }) => !known.has(name)).sort((one, other) => other.weight - one.weight);
   const proposals = appearances(blocks, proposerIn);
-  const countOf = (name: string): number => proposals.get(name)?.length ?? 0;
+  const rates = new Map([...proposals].map(([name, indexes]) => [name, rateWhileWorking(indexes, blocks.length)]));
+  const rateOf = (name: string): number => rates.get(name) ?? 0;
   const lightest = Math.min(...members.map(({ weight }) => weight), ...(members.length === 0 ? [1] : []));
-  const others = [...names].filter((name) => !known.has(name)).sort((one, other) => countOf(other) - countOf(one));
+  const others = [...names].filter((name) => !known.has(name)).sort((one, other) => rateOf(other) - rateOf(one));
   return new Map([...known, ...others.map((name, rank) => [name, remaining[rank]?.weight ?? lightest] as const)]);
+}
+
+/** Returns a validator's share of the proposals outside its interruptions, which would make it look lighter than it is. */
+function rateWhileWorking(indexes: readonly number[], blocks: number): number {
+  const gaps = [...indexes, blocks].map((index, position) => index - (indexes[position - 1] ?? -1));
+  const longest = (limits.usualGaps * blocks) / gaps.filter((gap) => gap > 1).length;
+  return indexes.length / gaps.reduce((sum, gap) => sum + (gap > longest ? 1 : gap), 0);
 }
