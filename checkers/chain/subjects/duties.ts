@@ -34,7 +34,10 @@ export function dutyOutcomes({ blocks, validators }: Seating, context: ChainCont
   const seriesOf = (validator: string): DutySeries[] => {
     if (validators.get(validator) === "excluded") return [exclusionOf(validator, blocks, hasSigners)];
     const seated = blocks.filter(({ seats }) => seats.has(validator));
-    const proposals = turnBlocks === undefined ? [] : proposalsOf(validator, seated, turnBlocks);
+    // Where stake decides about the seats, a newcomer starts at the end of the queue of proposers. A validator that
+    // keeps losing its seat may therefore never get a turn, and its votes are the evidence.
+    const getsTurns = !(hasSigners && observed.validatorSets && changesOfSeat(validator, blocks) >= limits.repeats);
+    const proposals = turnBlocks !== undefined && getsTurns ? proposalsOf(validator, seated, turnBlocks) : [];
     const votes = hasSigners ? votesOf(validator, seated, certificateOf, proposals.length > 0, context) : [];
     // A light validator may not get a turn in the whole run, so its votes are evidence enough.
     const isLight = (share = 1) => votes.length > 0 && share * validators.size < limits.minorShare;
@@ -70,6 +73,9 @@ export function dutyOutcomes({ blocks, validators }: Seating, context: ChainCont
   const excused = [...absent].slice(0, exempt.unnamed);
   return outcomes.filter(({ subject }) => !excused.includes(subject.validator));
 }
+
+const changesOfSeat = (validator: string, blocks: readonly SeatedBlock[]): number =>
+  blocks.slice(1).filter(({ seats }, index) => seats.has(validator) !== blocks[index]?.seats.has(validator)).length;
 
 /** Returns true if there are too few blocks to tell whether the proposers take turns. */
 export const mayRotate = ({ blocks }: Seating): boolean =>

@@ -25,7 +25,9 @@ function judge({ unseated, isSilent = () => false }: Seats, changes: Partial<Sim
     blockMs: 250,
     validatorsIn: (height) => {
       const signers = seatedAt(height - 1).filter((name) => !isSilent(name, height));
-      return { proposer: signers[height % signers.length], signers };
+      // As in CometBFT, a validator that gets a seat starts more than a rotation behind the others.
+      const due = signers.filter((name) => [2, 3, 4, 5, 6, 7].every((age) => seatedAt(height - age).includes(name)));
+      return { proposer: due[height % due.length], signers };
     },
     validatorSetAt: (height) => ({
       weights: new Map(seatedAt(height).map((name) => [name, 1])),
@@ -57,7 +59,7 @@ test("candidates may take turns for a seat", async () => {
 
 test("a candidate that never signs while it has a seat does not pass, although another one replaces it", async () => {
   const { verdict, texts } = await judge({ unseated: alternating, isSilent: (validator) => validator === "v4" });
-  expect([verdict, texts.participation]).toEqual(["fail", expect.stringContaining("member-4 did not propose")]);
+  expect([verdict, texts.participation]).toEqual(["fail", expect.stringContaining("member-4 did not sign")]);
 });
 
 test("a validator without a member fails the run if it keeps its seat, and is ignored once it is jailed", async () => {
