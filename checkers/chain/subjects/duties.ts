@@ -29,7 +29,11 @@ export function dutyOutcomes({ blocks, validators }: Seating, context: ChainCont
   const turnBlocks = blocksPerTurn(calm);
   const hasSigners = blocks.some(({ signers }) => signers.length > 0);
   const certificateOf = fullCertificates(calm);
-  const awaitsReturn = timeline.nowMs < Math.max(timeline.loadToMs, timeline.faultsToMs) + 2 * deadlineMs;
+  const awaitsReturn = (validator: string): boolean => {
+    const seatedMs = blocks.findLast(({ seats }) => seats.has(validator))?.atMs ?? 0;
+    const untilMs = Math.max(timeline.loadToMs, timeline.faultsToMs, seatedMs) + 2 * deadlineMs;
+    return timeline.continuesLoad && timeline.nowMs < untilMs;
+  };
 
   const seriesOf = (validator: string): DutySeries[] => {
     if (validators.get(validator) === "excluded") return [exclusionOf(validator, blocks, hasSigners)];
@@ -50,7 +54,7 @@ export function dutyOutcomes({ blocks, validators }: Seating, context: ChainCont
     .filter(([validator]) => !exempt.names.includes(validator))
     .flatMap(([validator, state]) => {
       const name = `validator ${nameOfValidator(validator, spec.endpoints, observed.identities)}`;
-      const hasLeft = state === "outranked" || (state === "replaced" && !(awaitsReturn && timeline.continuesLoad));
+      const hasLeft = state === "outranked" || (state === "replaced" && !awaitsReturn(validator));
       return seriesOf(validator).map(
         (series): Duty => ({
           ...series,
