@@ -27,7 +27,7 @@ network:
   chain:
     preset: evm
     final: { depth: 6 }
-    # Clique blocks do not list the signers, so only this request reveals one that never seals a block.
+    # This request lets a verdict name the member of a silent signer, instead of its address.
     validator: { post: /, json: { jsonrpc: "2.0", id: 1, method: eth_coinbase, params: [] }, id: json.result }
 workload:
   operations: { transfer: 8, token_transfer: 1, call: 1 }
