@@ -72,7 +72,8 @@ export const sqlTables = (): Readonly<Record<string, SqlTable>> => ({
     ],
   },
   recovery_events: {
-    description: "One row per operation of the recovery phase, which counts toward no metric.",
+    description:
+      "One row per operation of the recovery phase, which counts toward no metric (`workers/<i>/recovery_events.parquet`).",
     columns: [run, ...fromParquet(eventColumns)],
   },
   workers: {

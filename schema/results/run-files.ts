@@ -32,7 +32,12 @@ export const conductorResultVersion = "orrery/conductor/v1";
 export const eventColumns = [
   { name: "worker", type: "INT32", nullable: false, description: "index of the worker" },
   { name: "operation", type: "STRING", nullable: false, description: "operation name" },
-  { name: "phase", type: "STRING", nullable: false, description: "phase of the intended time: warmup or measure" },
+  {
+    name: "phase",
+    type: "STRING",
+    nullable: false,
+    description: "phase of the intended time: warmup or measure; in `recovery_events`, recovery",
+  },
   { name: "endpoint", type: "INT32", nullable: false, description: "ordinal of the member that answered last" },
   { name: "intended_us", type: "INT64", nullable: false, description: "when it should have been sent" },
   { name: "sent_us", type: "INT64", nullable: false, description: "when it was sent" },

@@ -3,6 +3,7 @@ import { type PropertyFinding, reportOutcomes } from "../../shared/liveness/find
 import { limits, never } from "../../shared/liveness/limits.ts";
 import type { Judged } from "../../shared/liveness/subject.ts";
 import { appearances, exemptValidators, type SignedBlock } from "../signed-blocks.ts";
+import type { ChainContext } from "../subjects/context.ts";
 import { type Duty, dutyOutcomes } from "../subjects/duties.ts";
 import { type Seating, seatingOf, unnamedPrefix } from "../subjects/seats.ts";
 import { setHistoryOf } from "../validator-sets.ts";
@@ -69,7 +70,7 @@ function findingOf(run: ChainRun, findings: ChainFindings): PropertyFinding {
 }
 
 /** A waiver of `recovery` must not hide an undecided validator of a chain that still makes blocks. */
-function growsDespiteWaiver({ settings, finals, timeline }: ChainRun["lastChecks"][0]): boolean {
+function growsDespiteWaiver({ settings, finals, timeline }: ChainContext): boolean {
   const lastMs = finals.steps.at(-1)?.atMs ?? -never;
   return settings.waived.includes("recovery") && lastMs > Math.max(timeline.loadToMs, timeline.faultsToMs);
 }

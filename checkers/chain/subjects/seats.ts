@@ -101,8 +101,9 @@ function seatingFromBlocks(read: readonly SignedBlock[], context: ChainContext):
     .map((name) => [name, stateOf(name)] as const);
   const hasOtherValidator = (block: SignedBlock) => block.validators?.some((name) => name !== "" && !named.has(name));
   // The rotation of a committee may not have reached every member yet.
-  const mayJoin = lists.size > 0 && !mayRemove && (chain.statesWeights || read.some(hasOtherValidator));
-  for (let count = 1; mayJoin && count <= voting.length - named.size; count += 1)
+  const unseated = voting.length - named.size;
+  const mayJoin = unseated > 0 && lists.size > 0 && !mayRemove && (chain.statesWeights || read.some(hasOtherValidator));
+  for (let count = 1; mayJoin && count <= unseated; count += 1)
     validators.push([`${unnamedPrefix}${missing + count}`, "replaced"]);
   return { blocks, validators: new Map(validators), unseen: isSizeKnown ? 0 : missing };
 }
