@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { join, relative } from "node:path";
 import type { LoadedExperiment } from "../../schema/load.ts";
+import type { Summary } from "../../schema/results/summary.ts";
 import type { ClusterRetryOptions } from "../cluster/retry.ts";
 import type { RunJournal } from "../journal/journal.ts";
 import type { ExperimentStack } from "../pulumi/stack.ts";
@@ -23,6 +24,8 @@ export interface RunRequest extends Session, Omit<ReadyStack, "wasDeployed"> {
   readonly results: string;
   /** The run's journal, if the caller has already opened it. */
   readonly journal?: RunJournal;
+  /** Returns true if the network is destroyed after a run with this result, so that diagnostics may harm it. */
+  readonly isDestroyedAfter?: (summary: Summary) => boolean;
 }
 
 /** A run id that sorts by time: `20261121-101500`, UTC. */

@@ -76,7 +76,8 @@ export async function runOnce(
 
     // Deploy, load, collect, judge.
     try {
-      const outcome = await executeRun({ loaded, ...ready, run, results, journal, ...session });
+      const isDestroyedAfter = () => options.destroy === true && !ready.wasDeployed;
+      const outcome = await executeRun({ loaded, ...ready, run, results, journal, isDestroyedAfter, ...session });
       (await import("./judge/judge.ts")).printVerdict(outcome, console);
       printMore?.(outcome);
       process.exitCode = exitCodes[outcome.summary.verdict];

@@ -3,6 +3,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import { podShell } from "../../schema/run/spec.ts";
 import { formatBytes, formatCpu } from "../../schema/units.ts";
 import type { ClusterTarget } from "../cluster-target.ts";
+import { shellMountsOf } from "./shell-mounts.ts";
 
 type Container = k8s.types.input.core.v1.Container;
 type PodSpec = k8s.types.input.core.v1.PodSpec;
@@ -54,22 +55,28 @@ export const containerOf = (spec: Container): Container => ({
 
 /**
  * Returns the pod spec of a member, with a shared process namespace and a shell sidecar. Faults use the shell to pause
- * and kill the member's processes, so they work with any member image.
+ * and kill the member's processes, so they work with any member image. The shell runs as the pod's user and mounts the
+ * member's data, which therefore stays readable while the member crashes.
  */
 export const memberPodOf = ({ containers, ...spec }: MemberPod, target: ClusterTarget): PodSpec =>
-  podOf({ ...spec, shareProcessNamespace: true, containers: [...containers, shellContainer(target)] });
+  podOf({
+    ...spec,
+    shareProcessNamespace: true,
+    containers: [...containers, shellContainer(target, shellMountsOf({ ...spec, containers: [...containers] }))],
+  });
 
 interface MemberPod extends Omit<PodSpec, "containers"> {
   readonly containers: readonly Container[];
 }
 
-const shellContainer = (target: ClusterTarget): Container =>
+const shellContainer = (target: ClusterTarget, volumeMounts: k8s.types.input.core.v1.VolumeMount[]): Container =>
   containerOf({
     name: podShell.container,
     image: target.images("shell"),
     command: ["/bin/busybox", "sleep", "infinity"],
     // CRI-O with runc rejects a memory limit below 12 MiB.
     resources: { requests: { cpu: "1m", memory: "8Mi" }, limits: { cpu: "500m", memory: "16Mi" } },
+    ...(volumeMounts.length > 0 && { volumeMounts }),
   });
 
 /** Converts a record to a list of environment variables, preserving the order. */

@@ -265,6 +265,7 @@ graph:
                 name: shell
                 resources: {limits: {cpu: 500m, memory: 16Mi}, requests: {cpu: 1m, memory: 8Mi}}
                 securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, readOnlyRootFilesystem: true}
+                volumeMounts: [{mountPath: /ceramic-data, name: ceramic-data}, {mountPath: /tmp, name: tmp}, {mountPath: /data/ipfs, name: ipfs-data}]
             enableServiceLinks: false
             initContainers:
               - command: [/usr/local/bin/node, nodes/ceramic/prepare.ts]

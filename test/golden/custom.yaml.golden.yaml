@@ -114,6 +114,7 @@ graph:
                 name: shell
                 resources: {limits: {cpu: 500m, memory: 16Mi}, requests: {cpu: 1m, memory: 8Mi}}
                 securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, readOnlyRootFilesystem: true}
+                volumeMounts: [{mountPath: /tmp, name: tmp}, {mountPath: /data, name: data}]
             enableServiceLinks: false
             securityContext:
               fsGroup: 65532

@@ -214,7 +214,7 @@ export function podOf(pod: PodObject): Pod {
   const claimed = (spec.volumes ?? []).flatMap(({ name, persistentVolumeClaim }) =>
     persistentVolumeClaim ? name : [],
   );
-  const mounts = spec.containers.flatMap(({ volumeMounts = [] }) => volumeMounts);
+  const mounts = spec.containers.filter(isMemberContainer).flatMap(({ volumeMounts = [] }) => volumeMounts);
   const volumePaths = [...new Set(mounts.flatMap(({ name, mountPath }) => (claimed.includes(name) ? mountPath : [])))];
   return {
     ...(volumePaths.length > 0 && { volumePaths }),

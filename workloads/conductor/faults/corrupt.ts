@@ -14,7 +14,7 @@ const shellQuote = (text: string): string => `'${text.replaceAll("'", `'\\''`)}'
 
 /**
  * Returns a script that damages the newest matching file and prints `damaged <offset> <before> <after> <path>`. Its arguments are the
- * IDs of the member's processes, because the shell's container reaches the volumes only through `/proc/<pid>/root`.
+ * IDs of the member's processes, because only `/proc/<pid>/root` shows every volume at the member's own path.
  */
 export const damageScript = ({ damage, file, fromEnd }: Damage, volumePaths: readonly string[]): string => `
 files() {

@@ -142,7 +142,7 @@ impl PowerFailure {
         let is_leaving = self.is_leaving()?;
         let end = Instant::now() + ENDING;
         loop {
-            let pids = self.member.pids()?;
+            let pids = self.member.volume_users()?;
             if pids.is_empty() || Instant::now() > end {
                 break;
             }

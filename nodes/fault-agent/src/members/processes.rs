@@ -5,6 +5,8 @@ use std::path::{Path, PathBuf};
 
 /// Programs in a member's pod that are there for Kubernetes and for faults, by the names that the kernel has for them.
 const HELPERS: [&str; 3] = ["pause", "busybox", "orrery-fault-ag"];
+/// The sidecar that mounts the member's volumes too.
+const SHELL: &str = "shell";
 
 /// A member, by its pod.
 pub struct Member {
@@ -37,6 +39,12 @@ impl Member {
         Ok(self.node_pids()?.into_iter().filter(|pid| self.has(*pid)).collect())
     }
 
+    /// Lists the processes that keep its volumes mounted: its own and those of the shell sidecar.
+    pub fn volume_users(&self) -> Result<Vec<i32>, String> {
+        let uses_volumes = |pid: &i32| self.is_in_pod(*pid) && (self.has(*pid) || self.is_in(*pid, SHELL));
+        Ok(self.node_pids()?.into_iter().filter(uses_volumes).collect())
+    }
+
     /// Lists all processes of the node.
     pub fn node_pids(&self) -> Result<Vec<i32>, String> {
         let entries = fs::read_dir(&self.processes)
@@ -55,9 +63,13 @@ impl Member {
         self.read(pid, "comm").trim_end().to_owned()
     }
 
-    pub fn has(&self, pid: i32) -> bool {
+    fn is_in_pod(&self, pid: i32) -> bool {
         // The systemd driver writes UIDs with underscores.
         self.read(pid, "cgroup").replace('_', "-").contains(&self.uid)
+    }
+
+    pub fn has(&self, pid: i32) -> bool {
+        self.is_in_pod(pid)
             && !HELPERS.contains(&self.name(pid).as_str())
             && self.container.as_ref().is_none_or(|name| self.is_in(pid, name))
     }
@@ -77,6 +89,25 @@ impl Member {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_shell_uses_the_volumes_but_is_no_process_of_the_member() {
+        let processes = std::env::temp_dir().join(format!("orrery-volume-users-{}", std::process::id()));
+        for (pid, container, name) in [("7", "node", "geth"), ("8", "shell", "busybox"), ("9", "", "pause")] {
+            let folder = processes.join(pid);
+            fs::create_dir_all(&folder).unwrap();
+            fs::write(folder.join("comm"), name).unwrap();
+            fs::write(folder.join("cgroup"), "0::/kubepods-poda_b.slice/1f.scope").unwrap();
+            fs::write(folder.join("mountinfo"), format!("/pods/a-b/containers/{container}/1f")).unwrap();
+        }
+        let member = Member::find(&processes, "a-b".into(), None).unwrap();
+        let own = member.pids().unwrap();
+        let mut users = member.volume_users().unwrap();
+        fs::remove_dir_all(&processes).unwrap();
+        users.sort_unstable();
+        assert_eq!(own, [7]);
+        assert_eq!(users, [7, 8]);
+    }
 
     #[test]
     fn a_container_has_only_the_processes_that_mount_its_termination_log() {
