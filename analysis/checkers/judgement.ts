@@ -57,6 +57,8 @@ export interface BuiltInJudgement extends Judgement {
   readonly titles?: Readonly<Record<string, string>>;
   /** The defects that this checker cannot detect in this experiment, such as `state: the chain has no state request`. */
   readonly blindSpots?: readonly string[];
+  /** Clauses about damage that is no violation, such as transactions that a mempool lost. A report card quotes them. */
+  readonly notes?: readonly string[];
   /** Explains why a metric has no value, or why its value proves nothing. */
   explain?(metric: string): string | undefined;
   /** The number of events that percentiles are taken over, by the subject of the metric. */

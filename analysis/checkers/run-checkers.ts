@@ -147,12 +147,13 @@ export function withViolations(
 /** Returns the checker's entry in summary.json. */
 export const toCheckerResult = ({
   checker,
-  judgement: { text, tables = [] },
+  judgement: { text, notes = [], tables = [] },
   violations,
 }: CheckerOutcome): CheckerResult => ({
   name: checker.name,
   title: checker.title,
   ...(text !== undefined && { text }),
+  ...(notes.length > 0 && { notes: [...notes] }),
   violations: violations.map(({ kind, property, rule, text, cause, atMs = null, isAllowed, proof, operations }) => ({
     kind,
     property,

@@ -11,7 +11,7 @@ type Fault = Summary["faults"][number];
 /** The maximum number of faults to describe in sentences. With more, the fault table is easier to read. */
 const maxDescribedFaults = 10;
 
-/** Returns one sentence for each fault: what was done to the network, and how its writes were affected. */
+/** Returns one sentence for each fault: what was done to the network, and how its blocks and writes were affected. */
 export function describeFaults(summary: Summary): string[] {
   if (summary.faults.length > maxDescribedFaults) return [];
   return summary.faults.map((fault, position) => `Fault ${position + 1}: ${describeFault(fault, summary)}.`);
@@ -25,6 +25,7 @@ function describeFault(fault: Fault, summary: Summary): string {
     `${describeAction(fault)}${heightText(fault)}${startText(fault, summary)}${sampleText(fault)}${crashFilesText(fault)}`,
     ...(fault.relayGroups === undefined ? [] : [relayText(fault.relayGroups)]),
     ...(hasNewLeader(fault) ? [`${fault.leaderAfter} became the leader`] : []),
+    ...(fault.finality?.halt ? [fault.finality.halt.text] : []),
     ...describeEffect(fault),
   ].join("; ");
 }

@@ -43,8 +43,14 @@ export function faultText(
 }
 
 /** Returns a suffix such as ` at height 20` for a fault that started at a block, and otherwise an empty string. */
-export const heightText = ({ height }: Pick<FaultEvidence, "height">): string =>
-  height?.seen == null ? "" : ` at height ${height.seen}`;
+export const heightText = ({ height, effective_height }: Summary["faults"][number]): string =>
+  height?.seen == null ? "" : ` at height ${effective_height ?? height.seen}`;
+
+/** Returns the sentences that the legend of the fault table needs for a chain, with a leading space. */
+export const finalityLegend = ({ faults }: Summary): string =>
+  faults.some(({ finality }) => finality)
+    ? " The finality gap is the longest time without a new final block; the longest gap covers only responses. After a halt, recovery also waits for a final block."
+    : "";
 
 export type ObservedLeaders = Pick<FaultEvidence, "leaderBefore" | "leaderAfter">;
 

@@ -117,6 +117,17 @@ export function latencyText(
   return ms === undefined ? "failed" : formatMs(ms);
 }
 
+/** Returns true if the time until an operation's transactions were final was measured. Older summaries have only the metrics. */
+export const hasFinality = ({ metrics, operations }: Pick<Summary, "metrics" | "operations">, name: string): boolean =>
+  operations[name]?.has_finality ?? `${name}.finality.p50` in metrics;
+
+/** Formats a percentile of the time until finality. It has no value if it falls among failed or unfinalized transactions. */
+export function finalityText({ metrics }: Pick<Summary, "metrics">, name: string, percentile: PercentileName): string {
+  const ms = metrics[`${name}.finality.${percentile}`];
+  if (ms !== undefined) return formatMs(ms);
+  return `${name}.latency.${percentile}` in metrics ? "not final" : "failed";
+}
+
 /** Formats a count with its noun, such as `1 worker` or `2 workers`. */
 export const plural = (count: number, one: string, many = `${one}s`): string =>
   `${formatCount(count)} ${count === 1 ? one : many}`;

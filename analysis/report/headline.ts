@@ -1,7 +1,8 @@
 import { allCheckers } from "../../schema/checkers/registry.ts";
+import type { PercentileName } from "../../schema/objectives/metric-names.ts";
 import type { Summary, Verdict } from "../../schema/results/summary.ts";
 import { disruptionTerm, type ObservedLeaders } from "./fault-text.ts";
-import { formatMetric, formatMs, formatRate, formatRatio } from "./format.ts";
+import { finalityText, formatMetric, formatMs, formatRate, formatRatio, hasFinality } from "./format.ts";
 
 /** The label of each verdict, with a symbol for readers who cannot distinguish its color. */
 export const verdictLabels: Readonly<Record<Verdict, { readonly sign: string; readonly word: string }>> = {
@@ -22,12 +23,35 @@ export interface KeyFigure {
   /** Undefined for a percentile that falls among failed operations. */
   readonly value: number | undefined;
   readonly format: (value: number) => string;
+  /** The text for an undefined value. @default "failed" */
+  readonly missing?: string;
 }
 
-export const formatKeyFigure = ({ value, format }: KeyFigure): string =>
-  value === undefined ? "failed" : format(value);
+export const formatKeyFigure = ({ value, format, missing = "failed" }: KeyFigure): string =>
+  value === undefined ? missing : format(value);
 
-/** Returns the five or six most important numbers of a run. Empty if the results are damaged. */
+/** Lists the checkers that decided no property. They report 0 violations, which would look like evidence. */
+export const unprovedCheckers = ({ properties = [] }: Pick<Summary, "properties">): string[] =>
+  [...Map.groupBy(properties, ({ checker }) => checker)]
+    .filter(([, own]) => own.every(({ state }) => state === "unknown" || state === "not-checked"))
+    .map(([name]) => name);
+
+/** A mempool responds long before a transaction is final, so the time until finality replaces the latency. */
+function latencyFigures(summary: Pick<Summary, "metrics" | "operations">, name: string): KeyFigure[] {
+  const { metrics, operations } = summary;
+  if (!hasFinality(summary, name))
+    return [{ name: `${name} p99`, value: metrics[`${name}.latency.p99`], format: formatMs }];
+  // A few lost transactions leave the p99 without a value, so the median is added if there is space for it.
+  const percentiles: PercentileName[] = Object.keys(operations).length === 1 ? ["p50", "p99"] : ["p99"];
+  return percentiles.map((percentile) => ({
+    name: `${name} finality ${percentile}`,
+    value: metrics[`${name}.finality.${percentile}`],
+    format: formatMs,
+    missing: finalityText(summary, name, percentile),
+  }));
+}
+
+/** Returns the most important numbers of a run. Empty if the results are damaged. */
 export function keyFigures(
   {
     metrics,
@@ -39,18 +63,14 @@ export function keyFigures(
 ): KeyFigure[] {
   const all = Object.entries(operations);
   const { success_ratio, failover } = metrics;
-  // A checker that observed nothing reports 0 violations, which would look like evidence.
-  const isUnproved = (name: string): boolean => {
-    const own = properties.filter(({ checker }) => checker === name);
-    return own.length > 0 && own.every(({ state }) => state === "unknown" || state === "not-checked");
-  };
+  const unproved = unprovedCheckers({ properties });
   const figures: (KeyFigure | false)[] = [
     { name: "achieved rate", value: all.reduce((sum, [, one]) => sum + one.achieved_rate, 0), format: formatRate },
     success_ratio !== undefined && { name: "success ratio", value: success_ratio, format: formatRatio },
     ...all
       .slice(0, maxOperations)
       .filter(([, { count }]) => count > 0)
-      .map(([name]) => ({ name: `${name} p99`, value: metrics[`${name}.latency.p99`], format: formatMs })),
+      .flatMap(([name]) => latencyFigures({ metrics, operations }, name)),
     // The metric is 0 if no write was disturbed, which is not a measured time.
     failover !== undefined &&
       failover > 0 && {
@@ -59,7 +79,7 @@ export function keyFigures(
         format: formatMs,
       },
     ...allCheckers()
-      .filter(({ name }) => !isUnproved(name))
+      .filter(({ name }) => !unproved.includes(name))
       .flatMap((checker) => Object.entries(checker.metrics))
       .map(([metric, { kind, keyFigure }]) => {
         const value = metrics[metric];

@@ -7,11 +7,14 @@ import {
   affectedMembersText,
   disturbedWritesText,
   failoverText,
+  finalityText,
   formatCount,
   formatMs,
   formatRate,
   formatRatio,
+  formatTenths,
   gapText,
+  hasFinality,
   latencyText,
   recoveryText,
   upperFirst,
@@ -33,30 +36,41 @@ export const requirementsTable = (summary: Summary): SummaryTable => ({
   rows: requirementsOf(summary).map(({ name, result, evidence }) => [name, result, evidence]),
 });
 
+const shownPercentiles = ["p50", "p99", "p999", "max"] as const;
+
 export const operationsTable = (summary: Summary): SummaryTable => ({
   caption:
     "Operations of the measure phase; latency is measured from the due time, and failed operations rank as the slowest",
   heads: ["operation", "completed:", "failed:", "offered:", "achieved:", "p50:", "p99:", "p99.9:", "max:"],
-  rows: Object.entries(summary.operations).map(([name, { count, errors, offered_rate, achieved_rate }]) => [
-    name,
-    formatCount(count),
-    errors === 0 ? "0" : `${formatCount(errors)} (${formatRatio(errors / count, 1)})`,
-    formatRate(offered_rate),
-    formatRate(achieved_rate),
-    ...(["p50", "p99", "p999", "max"] as const).map((percentile) =>
-      count === 0 ? "–" : latencyText(summary, name, percentile),
-    ),
+  rows: Object.entries(summary.operations).flatMap(([name, { count, errors, offered_rate, achieved_rate }]) => [
+    [
+      name,
+      formatCount(count),
+      errors === 0 ? "0" : `${formatCount(errors)} (${formatRatio(errors / count, 1)})`,
+      formatRate(offered_rate),
+      formatRate(achieved_rate),
+      ...shownPercentiles.map((percentile) => (count === 0 ? "–" : latencyText(summary, name, percentile))),
+    ],
+    ...(hasFinality(summary, name) ? [finalityRow(summary, name)] : []),
   ]),
 });
+
+function finalityRow(summary: Summary, name: string): string[] {
+  const times = shownPercentiles.map((percentile) => finalityText(summary, name, percentile));
+  return [`${name} finality`, "–", "–", "–", "–", ...times];
+}
 
 /** Returns the table of faults. It has a column for the new leader only if a fault changed the leader. */
 export function faultsTable({ faults }: Summary): SummaryTable {
   const ifLeaderChanged = (cell: string): string[] => (faults.some(hasNewLeader) ? [cell] : []);
+  const hasBlocks = faults.some(({ finality }) => finality);
+  const ifBlocks = (cell: string): string[] => (hasBlocks ? [cell] : []);
   return {
-    caption: "Faults and their effect on the acknowledgement of writes",
+    caption: `Faults and their effect on ${hasBlocks ? "finality and on " : ""}the acknowledgement of writes`,
     heads: [
       "fault",
       "evidence",
+      ...ifBlocks("finality gap:"),
       `${disruptionTerm(faults)}:`,
       "longest gap:",
       ...ifLeaderChanged("new leader:"),
@@ -68,19 +82,30 @@ export function faultsTable({ faults }: Summary): SummaryTable {
       const { isProved, text } = faultVerificationOf(fault);
       const since = (atMs: number | null): string =>
         atMs === null || fault.actedAtMs === null ? "–" : `+${formatMs(atMs - fault.actedAtMs)}`;
-      const { state, ms } = fault.meanwhile?.recovery ?? { state: "unknown", ms: null };
+      const { finality, failover } = fault;
       return [
         `${position + 1}: ${faultText(fault)} ${hasAffectedLinks(fault) ? "on " : ""}${affectedMembersText(fault)}${heightText(fault)}`,
         { state: isProved ? "good" : "bad", text },
-        failoverText(fault),
+        ...ifBlocks(finality ? formatTenths(finality.gap_ms) : "unknown"),
+        finality?.halt && failover.state === "none" ? "halted" : failoverText(fault),
         gapText(fault),
         ...ifLeaderChanged(hasNewLeader(fault) ? since(fault.leaderAfterAtMs) : "–"),
         since(endOfFault(fault)),
-        recoveryText(state, ms),
+        faultRecoveryText(fault),
         disturbedWritesText(fault),
       ];
     }),
   };
+}
+
+/** Formats the time from the end of a fault until writes were back to normal and a halted chain had resumed. */
+function faultRecoveryText({ meanwhile, finality }: Summary["faults"][number]): string {
+  const { state, ms } = meanwhile?.recovery ?? { state: "unknown", ms: null };
+  const resumedMs = finality?.halt?.recovery_ms;
+  if (resumedMs === null) return recoveryText("not-recovered", null);
+  if (resumedMs === undefined || state === "not-recovered") return recoveryText(state, ms);
+  if (state === "unknown") return resumedMs === 0 ? "unknown" : `at least ${formatMs(resumedMs)}`;
+  return formatMs(Math.max(resumedMs, ms ?? 0));
 }
 
 /** Splits the results of the checkers into those that reports show before the operations, and the others. */

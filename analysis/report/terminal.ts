@@ -4,7 +4,7 @@ import { failureAdvice, orderedReasons } from "./advice.ts";
 import { blindSpotsText, conclusion } from "./conclusion.ts";
 import { failureRows } from "./failures.ts";
 import { describeFaults } from "./fault-narrative.ts";
-import { disruptionTerm } from "./fault-text.ts";
+import { disruptionTerm, finalityLegend } from "./fault-text.ts";
 import { plural, upperFirst } from "./format.ts";
 import { statusSymbols } from "./html/markup.ts";
 import { firstViolation, type Requirement, requirementsOf } from "./requirements.ts";
@@ -96,6 +96,9 @@ function summaryTable({ heads, rows }: SummaryTable, paint: Paint): string {
   return rows.length === 0 ? "" : terminalTable(heads, cells, paint);
 }
 
+export const renderTable = (table: SummaryTable, options: TerminalRenderOptions): string =>
+  summaryTable(table, painter(options));
+
 function proofTable(proof: TextTable, maxRows: number, paint: Paint): string {
   if (proof.rows.length === 0) return "";
   const omitted = proof.rows.length - maxRows;
@@ -162,7 +165,7 @@ function faultsSection(summary: Summary, paint: Paint, wrap: Wrap): string {
   return lines(
     ...describeFaults(summary).map((story) => wrap(story, 2)),
     summaryTable(faultsTable(summary), paint),
-    paint("dim", wrap(faultLegend(summary), 0)),
+    paint("dim", wrap(faultLegend(summary) + finalityLegend(summary), 0)),
   );
 }
 

@@ -10,7 +10,7 @@ import { metricFigures } from "./figures.ts";
 import { pathToRuns } from "./folders.ts";
 import { groupTable } from "./groups.ts";
 import { formatSettings, formatSettingValue, type StudyOutcome, studyHeadline, studyOutcome } from "./outcome.ts";
-import { reportCardSection } from "./report-card-formats.ts";
+import { reportCardSections } from "./report-card-formats.ts";
 import { varyingMetrics } from "./shown-metrics.ts";
 
 const outcomeClass: Readonly<Record<StudyOutcome, string>> = {
@@ -41,7 +41,7 @@ export function renderStudy(record: StudyRecord, summaries: ReadonlyMap<string, 
 
 function sectionsOf(record: StudyRecord): Section[] {
   if (record.scenarios !== undefined)
-    return [reportCardSection(record, reportUrlOf), { id: "runs", title: "Runs", content: runTable(record, []) }];
+    return [...reportCardSections(record, reportUrlOf), { id: "runs", title: "Runs", content: runTable(record, []) }];
   const { key, others } = varyingMetrics(record);
   const found = groupTable(record, key, (runs) => html`<span class="state">${runs.map(runLink)}</span>`);
   return [

@@ -40,22 +40,20 @@ export function reportCardRows(record: StudyRecord): ReportCardRow[] {
     const run =
       failed ?? (passed.length >= repeat ? passed.at(-1) : own.findLast(({ verdict }) => verdict === "invalid"));
     if (run === undefined) throw new Error(`the scenario ${name} is complete, but has no run`);
-    return { ...row, state: run.verdict, result: resultText(run, own, record), run };
+    return { ...row, state: run.verdict, result: resultText(run, own), run };
   });
 }
 
-/** A shorter time without progress is normal between blocks. */
-const shortestReportedHaltMs = 5_000;
 /** Kubernetes alone can take almost this long to replace a pod. */
 const shortestReportedRestartMs = 20_000;
 
-function resultText(run: StudyRun, all: readonly StudyRun[], { haltMetric = "" }: StudyRecord): string {
-  const haltMs = run.record.values[haltMetric] ?? 0;
+function resultText(run: StudyRun, all: readonly StudyRun[]): string {
+  const notes = run.verdict === "invalid" ? [] : (run.details?.notes ?? []);
   const restartMs = Math.max(0, ...(run.seen?.faults.map(restartMsOf) ?? []));
   const verdicts = all.map(({ verdict }) => verdict);
   return [
     upperFirst((run.conclusion ?? "").replace(/^the run failed because /, "")),
-    ...(run.verdict === "pass" && haltMs >= shortestReportedHaltMs ? [`Longest halt: ${formatTenths(haltMs)}.`] : []),
+    ...notes.map((note) => `${upperFirst(note)}.`),
     ...(restartMs >= shortestReportedRestartMs ? [`The restart took ${formatTenths(restartMs)}.`] : []),
     ...(all.length > 1 ? [`Runs: ${verdicts.join(", ")}.`] : []),
   ].join(" ");
@@ -86,6 +84,9 @@ export function reportCardNotes(record: StudyRecord): string[] {
   const scale = Math.max(...record.runs.map(({ settings }) => timingIn(settings).scale));
   return [
     ...blindSpotNotes(reportCardRows(record).filter(({ run }) => run !== undefined)),
+    ...(record.runs.some(({ details }) => details?.faultsMs.length)
+      ? ["A fault lasts until its links are restored or its members are ready again."]
+      : []),
     ...(scale > 1 ? [`The times of the standard scenarios were multiplied by ${scale}.`] : []),
   ];
 }

@@ -15,6 +15,7 @@ export const chain: BuiltInChecker<ChainObservations | null> = {
   title: "Chain",
   check: { name: "chain", title: "Were enough blocks and transactions read to judge the chain?" },
   isShownFirst: true,
+  baselineFigures: { block_time: "Block time" },
   appliesTo: ({ hasBlocks }) => hasBlocks === true,
   properties: Object.fromEntries(Object.entries(propertyTitles(chainTerms)).map(([name, title]) => [name, { title }])),
   metrics: {

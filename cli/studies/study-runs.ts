@@ -2,6 +2,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { toLoadedRun } from "../../analysis/compare/runs.ts";
 import { runFindingsOf, violationFindings } from "../../analysis/fault-search/run-findings.ts";
+import { scenarioDetailsOf } from "../../analysis/study/scenario-details.ts";
 import { scenarioResultOf } from "../../analysis/study/scenario-runs.ts";
 import { fileInputError, type InputError } from "../../schema/errors.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
@@ -145,6 +146,7 @@ export class StudyRuns extends StackRuns implements StudyRunner {
       ...(count > 0 && { twins: { count, share: twinShare(endpoints) } }),
       ...(this.#study.break && { seen: runFindingsOf(analysis) }),
       ...(scenario && scenarioResultOf(summary, runFindingsOf(analysis), scenario.standard !== undefined)),
+      ...(scenario && analysis.data.spec && { details: scenarioDetailsOf(summary, analysis.data.spec) }),
       record: toLoadedRun(analysis).record,
     };
   }

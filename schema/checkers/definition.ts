@@ -69,6 +69,8 @@ export interface RegisteredChecker extends Omit<CheckerDefinition, "violations">
   readonly isOptIn?: true;
   /** Reports show the results of this checker before those of the operations. */
   readonly isShownFirst?: true;
+  /** The labels of the metrics that a report card quotes from its run without a fault, by metric. */
+  readonly baselineFigures?: Readonly<Record<string, string>>;
   /** A run of a fault search is inconclusive if a property of this checker was not checked, unless it is waived. */
   readonly isRequiredBySearch?: true;
   /** Returns the operations that a metric covers. @default the system's `judged` entry for the metric, or all operations */

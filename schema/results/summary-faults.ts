@@ -52,6 +52,20 @@ const faultEffect = z
   .nullable()
   .optional();
 
+const faultFinality = z.strictObject({
+  /** The longest time without a new final block that overlaps the fault or starts just after it. */
+  gap_ms: z.number(),
+  /** Present if that time was unusually long. */
+  halt: z
+    .strictObject({
+      text: z.string(),
+      /** The time from the end of the fault to the end of the halt: 0 if the halt ended first, and null if it did not end. */
+      recovery_ms: z.number().nullable(),
+    })
+    .optional(),
+});
+export type FaultFinality = z.output<typeof faultFinality>;
+
 export const faultSummarySchema = faultEvidenceSchema.extend({
   /**
    * The time from the injection to the first write acknowledged after the last failed or delayed write. Null if no
@@ -83,6 +97,10 @@ export const faultSummarySchema = faultEvidenceSchema.extend({
   during_fault: faultEffect,
   /** The former name of `during_fault`, and the only one in older summaries. */
   meanwhile: faultEffect,
+  /** The effect on final blocks, for a chain or a replicated log. Absent in older summaries. */
+  finality: faultFinality.optional(),
+  /** For a start at a block: the height at which the fault took effect, which can be above `height.seen`. */
+  effective_height: z.int().optional(),
   /** The measurements of the affected links, for link faults. */
   measured: z.array(linkOutcome).optional(),
 });

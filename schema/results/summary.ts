@@ -118,6 +118,8 @@ const checkerResultSchema = z.strictObject({
   title: z.string(),
   /** A clause for the conclusion. */
   text: z.string().optional(),
+  /** Clauses about damage that is no violation; absent if there was none. */
+  notes: z.array(z.string()).optional(),
   violations: z.array(
     z.strictObject({
       kind: z.string(),
@@ -181,6 +183,8 @@ export const summarySchema = z.strictObject({
        * The operations per second that were scheduled in the measure phase, and that succeeded in it regardless of when
        * they were scheduled.
        */
+      /** True if the time until finality was measured, even if too few operations became final for any percentile. */
+      has_finality: z.literal(true).optional(),
       offered_rate: z.number(),
       achieved_rate: z.number(),
       /** The latency of all requests from their intended send time, merged over all workers. */

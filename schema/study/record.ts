@@ -18,6 +18,20 @@ function withoutFormerName(stored: unknown): unknown {
   return { conclusive: tells, ...others };
 }
 
+const scenarioDetailsSchema = z.strictObject({
+  /** The sources or the reference of each image that the network ran, with its digest. */
+  programs: z.array(z.string()),
+  size: z.string(),
+  load: z.string(),
+  /** The time for which each fault lasted during the load, or null if its start or end was not observed. */
+  faultsMs: z.array(z.number().nullable()),
+  /** The checkers' clauses about damage that is no violation. */
+  notes: z.array(z.string()),
+  /** The checkers that decided no property, so that their counts prove nothing. */
+  unprovedCheckers: z.array(z.string()),
+});
+export type ScenarioDetails = z.output<typeof scenarioDetailsSchema>;
+
 const studyRunSchema = z.strictObject({
   run: z.string(),
   settings: settingsSchema,
@@ -36,6 +50,8 @@ const studyRunSchema = z.strictObject({
   /** The reason for the verdict, and what the run cannot see. Present for the runs of scenarios. */
   conclusion: z.string().optional(),
   blindSpots: z.array(z.string()).optional(),
+  /** Present for the runs of scenarios, except in older records. */
+  details: scenarioDetailsSchema.optional(),
   /** Present for the runs of a fault search and of standard scenarios. */
   seen: z.preprocess(withoutFormerName, runFindingsSchema).optional(),
   /** True for a run of a finding against the control. It is not part of what the search tried or found. */

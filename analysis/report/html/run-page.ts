@@ -15,7 +15,7 @@ import { versionFigure } from "../charts/versions.ts";
 import { blindSpotsText, conclusion } from "../conclusion.ts";
 import { failureRows } from "../failures.ts";
 import { describeFaults } from "../fault-narrative.ts";
-import { disruptionTerm } from "../fault-text.ts";
+import { disruptionTerm, finalityLegend } from "../fault-text.ts";
 import { formatCount, formatMs, formatRatio, plural, upperFirst } from "../format.ts";
 import { formatKeyFigure, keyFigures, runOriginText, verdictLabels } from "../headline.ts";
 import { firstViolation } from "../requirements.ts";
@@ -196,7 +196,7 @@ function faultsSection(summary: Summary): Section | null {
   const content = html`${describeFaults(summary).map((story) => html`<p>${story}</p>\n`)}${tableIfNotEmpty(faultsTable(summary))}
 ${duringFaultsTable(summary)}
 ${history}
-<p class="note">${upperFirst(term)} is the time from the injection to the first acknowledged write that started after the last failed or late write. Recovery is measured the same way from the end of the fault. Writes to members that a fault cut off from the majority do not count for ${term}; they do count as disturbed writes.</p>`;
+<p class="note">${upperFirst(term)} is the time from the injection to the first acknowledged write that started after the last failed or late write. Recovery is measured the same way from the end of the fault. Writes to members that a fault cut off from the majority do not count for ${term}; they do count as disturbed writes.${finalityLegend(summary)}</p>`;
   return { id: "faults", title: "Faults", content };
 }
 

@@ -1,41 +1,28 @@
-import { median } from "../../../analysis/metrics/numbers.ts";
 import { formatTenths, plural } from "../../../analysis/report/format.ts";
 import { never } from "../../shared/liveness/limits.ts";
 import { podNameOf } from "../../shared/pod-names.ts";
 import type { FinalBlocks } from "./final-blocks.ts";
+import { type FinalityGap, lengthOf, longestOf } from "./finality-gaps.ts";
 import { type ChainFindings, type ChainRun, formatRunTime } from "./run.ts";
 import { faultReleaseTimes } from "./settle-period.ts";
 
-/** A gap is reported as a halt above this multiple of the usual interval. With finality by depth, long gaps occur by chance. */
-const unusualGapFactors = { usual: 3, byDepth: 5 };
-
-/** Returns the median without the longest interval, which may be a halt, or infinity if no other interval exists. */
-function usualInterval(intervalsMs: readonly number[]): number {
-  const others = intervalsMs.toSorted((one, other) => one - other).slice(0, -1);
-  return others.length === 0 ? never : median(others);
-}
-
 /**
- * Measures the block time and the longest gap between final blocks. A gap that extends past the measure phase is
- * counted in full.
+ * Measures the block time and the longest gap between final blocks.
  *
- * @param haltedUntilMs The end of the last gap, if the chain should have finalized another block but did not
  * @returns a clause that describes the longest gap. Operation metrics do not reveal a halt if a mempool
  * acknowledges the operations.
  */
 export function measureBlockTimes(
   run: ChainRun,
   blocks: FinalBlocks,
-  haltedUntilMs: number | undefined,
+  gaps: readonly FinalityGap[],
+  isHaltPermanent: boolean,
   { metrics }: ChainFindings,
 ): string[] {
   const { heads, finals, terms, measureFromMs: fromMs } = run;
   const toMs = Math.min(fromMs + run.spec.phases.measureMs, run.all.endMs); // A violation can end the run early.
-  const times = finals.steps.map(({ atMs }) => atMs).filter((atMs) => atMs > fromMs);
-  const within = [fromMs, ...times.filter((atMs) => atMs < toMs)];
-  const nextMs = times.find((atMs) => atMs >= toMs) ?? Math.max(toMs, haltedUntilMs ?? 0);
-  const gaps = within.map((atMs, index) => (within[index + 1] ?? nextMs) - atMs);
-  const longestMs = haltedUntilMs === never ? never : gaps.reduce((most, ms) => Math.max(most, ms), 0);
+  const longest = longestOf(gaps);
+  const longestMs = isHaltPermanent ? never : Math.max(0, longest ? lengthOf(longest) : 0);
   metrics.finality_gap = longestMs;
   const steps = heads.steps.filter(({ atMs, height }) => atMs >= fromMs && atMs < toMs && height >= run.startHeight);
   const first = steps[0];
@@ -47,10 +34,7 @@ export function measureBlockTimes(
     metrics.block_time = (last.atMs - first.atMs) / Math.max(1, last.height - first.height - empty.length);
   }
   if (longestMs === never) return [`the ${terms.chain} stopped at ${terms.finalHeight} ${finals.at(never)}`];
-  // If blocks become final in epochs, a halt can fill the measure phase, so the intervals around the phase count too.
-  const usualMs = Math.min(usualInterval(gaps), usualInterval(finals.intervalsMs));
-  const factor = run.settings.depth > 0 ? unusualGapFactors.byDepth : unusualGapFactors.usual;
-  return longestMs > Math.max(5_000, factor * usualMs)
+  return longest?.isHalt
     ? [`${terms.noProgress} for ${formatTenths(longestMs)}`]
     : [`the longest interval between ${terms.finalBlocks} was ${formatTenths(longestMs)}`];
 }

@@ -8,10 +8,12 @@ import { splitMetric } from "../../../schema/objectives/metric-names.ts";
 import type { TextTable } from "../../../schema/results/summary.ts";
 import { executedUpgrades } from "../../../schema/results/upgrades.ts";
 import { systemOf } from "../../../schema/systems/index.ts";
+import { never } from "../../shared/liveness/limits.ts";
 import { podNameOf } from "../../shared/pod-names.ts";
 import { HeightTimeline, PeakHeight } from "../heights.ts";
 import type { ChainObservations } from "../read-observations.ts";
 import { chainSection } from "../report/report-section.ts";
+import { withChainFields } from "../report/summary-fields.ts";
 import { signedBlocksOf } from "../signed-blocks.ts";
 import { type ChainProperty, propertyTitles, termsOf } from "../terms.ts";
 import { setHistoryOf } from "../validator-sets.ts";
@@ -19,7 +21,10 @@ import { judgeAgreement } from "./agreement.ts";
 import { measureBlockTimes, measureReorgs } from "./block-metrics.ts";
 import { judgeCatchUp, type MemberProgress, measureMemberProgress } from "./catch-up.ts";
 import { judgeCoverage } from "./coverage.ts";
+import { lateFaultWarnings } from "./fault-heights.ts";
 import { FinalBlocks } from "./final-blocks.ts";
+import { finalityGapsOf } from "./finality-gaps.ts";
+import { reportHeightDrops } from "./height-drops.ts";
 import { lastCheckOf } from "./last-checks.ts";
 import { whyMisconfigured, whyTablesIncomplete } from "./observation-checks.ts";
 import { judgeEquivocation, judgeParticipation } from "./participation.ts";
@@ -79,6 +84,7 @@ export function judge(analyzed: JudgeInput, settings: ChainRun["settings"]): Bui
   const lostHeights = judgeRetention(run, blocks, members, isForked ? [] : share, findings);
   if (twins.length > 0) judgeTwins(run, twins, blocks, share, findings);
   findings.tables.push(membersTable(run, members, blocks));
+  const drops = reportHeightDrops(run, findings);
   const reorgs = measureReorgs(run, findings);
 
   // While members are on different branches, there is no single chain against which to check catch-up or transactions.
@@ -92,7 +98,8 @@ export function judge(analyzed: JudgeInput, settings: ChainRun["settings"]): Bui
   else judgeCatchUp(run, members, findings);
   if (hasTransactions && isSplit && !isReread) skipAfterFork(["inclusion", "uniqueness"], experiment.waive, findings);
   else if (hasTransactions) judgeTransactions(run, lookup, Object.keys(system.times), findings);
-  const stall = measureBlockTimes(run, blocks, haltedUntilMs, findings);
+  const gaps = finalityGapsOf(run, haltedUntilMs);
+  const stall = measureBlockTimes(run, blocks, gaps, haltedUntilMs === never, findings);
   const { weights = [] } = run.lastChecks[0].chain;
   const signedBlocks = signedBlocksOf(
     run.all.chain_validators,
@@ -115,14 +122,17 @@ export function judge(analyzed: JudgeInput, settings: ChainRun["settings"]): Bui
   const violations = findings.violations.map((one) =>
     one.kind === "changed-final-block" ? { ...one, text: [one.text, ...reversals].join("; ") } : one,
   );
-  const text = [coverage, ...(isForked ? [] : share), ...stall, ...reorgs, ...reversals].join("; ");
+  const text = [coverage, ...(isForked ? [] : share), ...stall, ...drops, ...reorgs, ...reversals].join("; ");
   return {
     ...findings,
     violations,
     titles,
     text,
     coverage: `${coverage}.`,
+    notes: [...findings.notes, ...drops],
+    warnings: lateFaultWarnings(run),
     samples: lookup.samples,
+    amend: (summary) => withChainFields(summary, run, gaps, findings),
     explain: (metric) => {
       if (/_(transactions|entries)$/.test(metric) && lookup.acknowledged === 0)
         return `no ${run.terms.transaction} was acknowledged`;

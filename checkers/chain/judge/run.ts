@@ -45,6 +45,7 @@ export interface ChainFindings {
   readonly violations: Violation[];
   readonly unknown: (EvidenceGap & { readonly property?: ChainProperty })[];
   readonly blindSpots: string[];
+  readonly notes: string[];
   readonly tables: TextTable[];
 }
 
@@ -56,6 +57,7 @@ export const emptyFindings = (): ChainFindings => ({
   violations: [],
   unknown: [],
   blindSpots: [],
+  notes: [],
   tables: [],
 });
 

@@ -84,6 +84,7 @@ function judgeInclusion(
       return;
     }
     findings.tables.push(proof);
+    findings.notes.push(cause);
     const unexplained = lost.filter(({ dueMs }) => dueMs > run.lastChecks[0].timeline.faultsToMs).length;
     const text = `${cause}, and no fault explains ${unexplained === lost.length ? "that" : `${formatCount(unexplained)} of them`}.`;
     if (unexplained > 0) findings.unknown.push({ text, fix: fixes.lost, property: "inclusion" });

@@ -37,11 +37,15 @@ export async function judgeAgain(folder: string) {
   };
 }
 
-export async function judgeArchive(file: string): ReturnType<typeof judgeAgain> {
+export const judgeArchive = (file: string) => readArchive(file, judgeAgain);
+
+export const analyseCorpusRun = (name: string) => readArchive(archiveOf(name), analyseRun);
+
+async function readArchive<Result>(file: string, read: (folder: string) => Promise<Result>): Promise<Result> {
   const folder = await mkdtemp(join(tmpdir(), "orrery-corpus-"));
   try {
     await extract({ file, cwd: folder, strict: true });
-    return await judgeAgain(folder);
+    return await read(folder);
   } finally {
     await rm(folder, { recursive: true });
   }
