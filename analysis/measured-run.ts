@@ -8,6 +8,7 @@ import type { PropertyResult } from "../schema/results/summary.ts";
 import type { MetricsFile } from "../schema/results/telemetry-files.ts";
 import type { RunSpec } from "../schema/run/spec.ts";
 import type { BuiltInJudgement, Violation } from "./checkers/judgement.ts";
+import type { Crash } from "./damage/crashes.ts";
 import type { RunFailover } from "./metrics/failover.ts";
 import type { FaultEffect } from "./metrics/fault-effects.ts";
 import type { Halt } from "./metrics/longest-halt.ts";
@@ -33,6 +34,10 @@ export interface MeasuredRun extends RunExecution {
   readonly logged: readonly MatchingLines[];
   /** The first log lines in which a shell or a supervisor reports a crash. */
   readonly crashReports: readonly LogLine[];
+  /** The exits that the experiment did not ask for, in order. */
+  readonly crashes: readonly Crash[];
+  /** The crashes that fail the run however busy the machine was. */
+  readonly certainCrashes: readonly Crash[];
   /** The failures of nodes that hosted pods of the experiment. */
   readonly nodeIncidents: readonly NodeIncident[];
   /** The start of the run, in epoch milliseconds on the conductor's clock. */

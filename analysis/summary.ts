@@ -15,6 +15,9 @@ import { lacksEvidence, runCheckers, toCheckerResult, withViolations } from "./c
 import { clockDriftMs } from "./checks/clock.ts";
 import { connectorExceptionWarnings } from "./checks/connector-exceptions.ts";
 import { reportValidity, runValidityChecks } from "./checks/validity.ts";
+import { certainCrashesOf } from "./damage/certain-crashes.ts";
+import { readCrashes } from "./damage/crashes.ts";
+import { damageOf } from "./damage/damage.ts";
 import type { CompleteRun } from "./measured-run.ts";
 import { collectWrites, measureFailovers, unknownFailover } from "./metrics/failover.ts";
 import { faultEffects } from "./metrics/fault-effects.ts";
@@ -94,6 +97,7 @@ async function measureRun(data: RunData): Promise<CompleteRun | null> {
     return null;
   }
   const measureFromMs = startAtMs + spec.phases.warmupMs;
+  const crashes = await readCrashes(data.folder, spec, conductor);
   const measured = {
     folder: data.folder,
     spec,
@@ -103,6 +107,8 @@ async function measureRun(data: RunData): Promise<CompleteRun | null> {
     observed: data.observed,
     logged: data.logged,
     crashReports: data.crashReports,
+    crashes,
+    certainCrashes: certainCrashesOf({ crashes, workers, startAtMs, objectives: experiment.objectives }),
     nodeIncidents: data.environment?.nodeIncidents ?? [],
     startAtMs,
     measureFromMs,
@@ -148,6 +154,7 @@ function summaryOf(data: RunData, whole: CompleteRun | null): z.input<typeof sum
   const decision = decideVerdict({
     failures,
     properties: properties ?? [],
+    hasCertainCrash: whole !== null && whole.certainCrashes.length > 0,
     objectives: objectives.map((objective) => ({
       met: objective.met,
       lacksEvidence:
@@ -167,6 +174,8 @@ function summaryOf(data: RunData, whole: CompleteRun | null): z.input<typeof sum
     started: typeof conductor?.startAtMs === "number" ? new Date(conductor.startAtMs).toISOString() : null,
     verdict: decision.verdict,
     valid: reasons.length === 0,
+    ...(decision.verdict !== "pass" && { damage: whole === null ? [] : damageOf(whole, objectives) }),
+    ...(whole && haltsOf(whole)),
     reasons,
     warnings: [...connectorExceptionWarnings(data), ...warnings, ...generalWarnings(data)],
     checks,
@@ -198,6 +207,16 @@ function summaryOf(data: RunData, whole: CompleteRun | null): z.input<typeof sum
     environment:
       environment && conductor ? { ...environment, images: imagesDuringRun(environment, conductor) } : environment,
   };
+}
+
+/** Returns the summary field with the halts that checkers saw, and the longest halt of the writes. */
+function haltsOf({ checked, halt, measureFromMs }: CompleteRun): Pick<Summary, "halts"> {
+  const halts = checked.flatMap(({ judgement }) => judgement.halts ?? []);
+  if (halt !== undefined) {
+    const fromMs = Math.round(halt.fromMs - measureFromMs);
+    halts.push({ from_ms: fromMs, to_ms: fromMs + Math.round(halt.forMs), text: "no measured write succeeded" });
+  }
+  return halts.length === 0 ? {} : { halts };
 }
 
 /** Returns the summary fields that describe a fault's effect on operations. */

@@ -14,6 +14,8 @@ export interface ValidityFailure extends Reason {
 export interface VerdictInput {
   readonly failures: readonly ValidityFailure[];
   readonly properties: readonly Pick<PropertyResult, "state" | "allowed">[];
+  /** True if members crashed more often than allowed, and a busy machine does not explain it. */
+  readonly hasCertainCrash?: boolean;
   readonly objectives: readonly {
     readonly met: boolean;
     /** True if the metric comes from a checker that lacks evidence, or if a missing event may explain its value. */
@@ -39,7 +41,7 @@ const contradictionCheck = "events-disagree";
  * Decides the verdict. The first rule that applies wins:
  *
  * 1. invalid, if the result files contradict each other, or a mistake in the experiment explains any damage;
- * 2. fail, if a property was violated and no objective allows that;
+ * 2. fail, if a property was violated and no objective allows that, or if only the machine casts doubt on a certain crash;
  * 3. invalid, if a validity check failed for a reason other than a property's missing evidence or a missing event;
  * 4. fail, if an objective was missed whose metric has all of its evidence;
  * 5. invalid, if a property is unknown or an event never came;
@@ -49,7 +51,7 @@ const contradictionCheck = "events-disagree";
  * Rule 4 precedes rule 5 because a failure can destroy evidence: writes cannot be read back from a crashed network.
  * Evidence that a busy machine cost falls under rule 3, because that machine may also have caused the failure.
  */
-export function decideVerdict({ failures, properties, objectives }: VerdictInput): VerdictDecision {
+export function decideVerdict({ failures, properties, objectives, hasCertainCrash }: VerdictInput): VerdictDecision {
   const isCertainlyMissed = objectives.some(({ met, lacksEvidence }) => !met && !lacksEvidence);
   const irrelevant = isCertainlyMissed ? failures.filter(isEvidenceGap) : [];
   const relevant = failures.filter((failure) => !irrelevant.includes(failure));
@@ -61,6 +63,8 @@ export function decideVerdict({ failures, properties, objectives }: VerdictInput
   if (failures.some(({ check, explainsDamage }) => check === contradictionCheck || explainsDamage))
     return decision("invalid");
   if (properties.some(isFailingProperty)) return decision("fail");
+  if (hasCertainCrash && failures.every((failure) => failure.machine || isEvidenceGap(failure)))
+    return decision("fail");
   if (!failures.every(isEvidenceGap)) return decision("invalid");
   if (isCertainlyMissed) return decision("fail");
   if (failures.length > 0 || properties.some(({ state }) => state === "unknown")) return decision("invalid");

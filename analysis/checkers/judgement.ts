@@ -1,4 +1,5 @@
 import type { Span, Summary, TextTable } from "../../schema/results/summary.ts";
+import type { HaltPeriod } from "../../schema/results/summary-damage.ts";
 import type { Html } from "../report/html/markup.ts";
 
 /** The result of a checker for one run. */
@@ -35,6 +36,8 @@ export interface Violation {
   readonly cause?: string;
   /** Milliseconds into the measure phase. The fault search tries the faults before that time first. */
   readonly atMs?: number;
+  /** The damage may have started this much later than `atMs`, such as one block interval after the last block. */
+  readonly uncertaintyMs?: number;
   readonly proof?: TextTable;
   /** The operations that prove the violation, for the timeline of the fault search. */
   readonly operations?: readonly Span[];
@@ -59,6 +62,8 @@ export interface BuiltInJudgement extends Judgement {
   readonly blindSpots?: readonly string[];
   /** Clauses about damage that is no violation, such as transactions that a mempool lost. A report card quotes them. */
   readonly notes?: readonly string[];
+  /** The periods without progress, for the timeline. */
+  readonly halts?: readonly HaltPeriod[];
   /** Explains why a metric has no value, or why its value proves nothing. */
   explain?(metric: string): string | undefined;
   /** The number of events that percentiles are taken over, by the subject of the metric. */

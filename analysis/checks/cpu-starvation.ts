@@ -1,5 +1,6 @@
 import type { Objective } from "../../schema/objectives/objectives.ts";
 import { systemOf } from "../../schema/systems/index.ts";
+import { hasCrashDuring } from "../damage/crashes.ts";
 import type { CompleteRun, MeasuredRun } from "../measured-run.ts";
 import { parseLatencyMetric } from "../metrics/measured-operations.ts";
 import { judgeObjectives } from "../objectives.ts";
@@ -102,7 +103,10 @@ function checkObjective(
   found.failure(text, reasons["machine-starved"].quieter, "machine");
 }
 
-/** Counts the operations of the measure phase by the CPU shortage that they ran in. The key null means no shortage. */
+/**
+ * Counts the operations of the measure phase by the CPU shortage that they ran in. The key null means that there was no
+ * shortage, or that a crash explains the operation.
+ */
 function countByShortage(
   run: CompleteRun,
   shortages: readonly CpuShortages[],
@@ -112,7 +116,8 @@ function countByShortage(
   run.workers.forEach((worker, position) => {
     forEachOperation([worker], (operation) => {
       if (operation.measured && counts(operation)) {
-        const sign = shortageDuring(operation, run.startAtMs, shortages[position]);
+        const followsCrash = hasCrashDuring(run.certainCrashes, operation.intendedMs, operation.completedMs);
+        const sign = followsCrash ? null : shortageDuring(operation, run.startAtMs, shortages[position]);
         signs.set(sign, (signs.get(sign) ?? 0) + 1);
       }
     });

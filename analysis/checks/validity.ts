@@ -10,6 +10,7 @@ import { reasons } from "./check-texts.ts";
 import { clockCheck } from "./clock.ts";
 import { cpuStarvationCheck } from "./cpu-starvation.ts";
 import { eventConsistencyCheck, failoverCheck, sampleSizeCheck } from "./data-consistency.ts";
+import { blamingDowntime } from "./downtime.ts";
 import { driverHeadroomCheck, saturationCheck } from "./driver-saturation.ts";
 import { faultsCheck } from "./faults.ts";
 import { objectiveDataCheck } from "./judged-operations.ts";
@@ -36,9 +37,9 @@ export const executionChecks: NamedChecks<RunInCluster> = [
 ];
 /** The checks that run only if all result files are intact. */
 export const dataChecks: NamedChecks<CompleteRun> = [
-  ["driver-saturated", saturationCheck],
+  ["driver-saturated", blamingDowntime(saturationCheck)],
   ["driver-busy", driverHeadroomCheck],
-  ["machine-starved", cpuStarvationCheck],
+  ["machine-starved", blamingDowntime(cpuStarvationCheck)],
   ["own-metrics", systemMetricsCheck],
   ["clock", clockCheck],
   ["events-disagree", eventConsistencyCheck],

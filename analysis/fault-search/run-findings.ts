@@ -9,6 +9,7 @@ import { CheckFindings } from "../checks/check.ts";
 import { wasShortOfCpu } from "../checks/cpu-starvation.ts";
 import { faultsCheck } from "../checks/faults.ts";
 import { findUnusableVersion } from "../checks/upgrades.ts";
+import { beforeCrashMs } from "../damage/certain-crashes.ts";
 import type { CompleteRun } from "../measured-run.ts";
 import { unexpectedExits } from "../metrics/pod-changes.ts";
 import { isCountExceeded } from "../objectives.ts";
@@ -17,8 +18,6 @@ import type { Analysis } from "../summary.ts";
 
 /** These checks invalidate individual faults, not the entire run. */
 const faultChecks = ["faults", "links"];
-/** A CPU shortage within this time before a crash may have caused the crash. */
-const beforeCrashMs = 10_000;
 
 /** Derives the findings of a run from the results that decided its verdict, and lists what its faults did. */
 export function runFindingsOf({ summary, completeRun }: Pick<Analysis, "summary" | "completeRun">): RunFindings {
@@ -96,11 +95,15 @@ export function violationFindings({ checkers = [] }: Summary): ObservedFailure[]
 }
 
 /**
- * Returns a finding if there were more crashes than the experiment allows. Crashes during a CPU shortage are not
- * counted.
+ * Returns a finding if there were more crashes than the experiment allows. Crashes during a CPU shortage count
+ * only if they show a defect, such as a panic.
  */
 function crashFindings({ objectives }: Summary, whole: CompleteRun): ObservedFailure[] {
-  const exits = unexpectedExits(whole).filter(({ atMs }) => !wasShortOfCpu(whole, atMs - beforeCrashMs, atMs));
+  const exits = unexpectedExits(whole).filter(
+    ({ pod, atMs }) =>
+      whole.certainCrashes.some((crash) => crash.pod === pod && crash.atMs === atMs) ||
+      !wasShortOfCpu(whole, atMs - beforeCrashMs, atMs),
+  );
   const isExceeded = objectives.some(({ metric, max = Infinity }) => metric === "restarts" && exits.length > max);
   const [first] = exits;
   if (!isExceeded || first === undefined) return [];

@@ -1,34 +1,29 @@
 import { faultTraits } from "../../schema/faults/faults.ts";
 import type { ObjectiveResult, Reason, Summary } from "../../schema/results/summary.ts";
-import { isCountExceeded } from "../objectives.ts";
-import { lowerFirst } from "./format.ts";
+import { describeLongDowntime, downtimeFix } from "../checks/downtime.ts";
+import { measureStartOf } from "../timeline/anchors.ts";
+import { lowerFirst, upperFirst } from "./format.ts";
 import { duplicatesProperty, firstViolation } from "./requirements.ts";
 
 /** The kinds of metrics that depend on the drivers' timing, which a slow driver can distort. */
 const timedKinds: readonly ObjectiveResult["kind"][] = ["duration", "rate", "ratio"];
 
 /**
- * Returns advice for a failed run: whether the machine may be the cause, or what to inspect next. Empty if there is
+ * Returns advice for a failed run: whether the machine may be the cause, or how to allow the failure. Empty if there is
  * none.
  */
 export function failureAdvice(summary: Summary): string {
-  const { verdict, experiment, run, warnings, objectives, members } = summary;
+  const { verdict, warnings, objectives, members, faults, phases } = summary;
   if (verdict !== "fail") return "";
+  const [first, ...later] = summary.damage ?? [];
+  if (first?.kind === "crash")
+    return later.length === 0 ? "" : `Start with the crash of ${first.pod}, which may have caused the other damage.`;
   if (firstViolation(summary) !== undefined) return `A busy machine cannot cause this.${howToAllow(summary)}`;
-  const exceeded = objectives.filter(isCountExceeded).map(({ metric }) => metric);
-  const crashed = members?.changes.find(({ by }) => by === "itself");
-  if (crashed !== undefined && exceeded.includes("restarts")) {
-    const record = members?.pods.find(({ pod, ends }) => pod === crashed.pod && ends.length > 0);
-    // kubectl reads the first container by default.
-    const other = record?.containers.slice(1).find(({ name }) => crashed.what.startsWith(`container ${name} `));
-    const source = other === undefined ? crashed.pod : `${crashed.pod} -c ${other.name}`;
-    return `\`kubectl logs ${source} --previous -n orrery-${experiment}\` shows the last log lines of the program that exited.`;
-  }
   const unmet = objectives.filter(({ met }) => !met);
-  if (unmet.some(({ metric }) => metric.startsWith("log /"))) {
-    return `\`orrery logs ${experiment}/${run}\` prints the members' logs.`;
-  }
   if (!unmet.every(({ kind }) => timedKinds.includes(kind))) return "";
+  const pods = members?.pods.map(({ pod }) => pod) ?? [];
+  const downtime = describeLongDowntime(faults, pods, measureStartOf(summary), phases?.measure_ms ?? 0);
+  if (downtime !== undefined) return `${upperFirst(downtime)}. ${downtimeFix}`;
   const busy = warnings.find(({ machine }) => machine);
   return busy === undefined
     ? "The machine was not the cause: the drivers kept up."

@@ -9,7 +9,7 @@ export function conclusion(summary: Summary): string {
     case "pass":
       return `${passReason(summary)}.`;
     case "fail":
-      return `the run failed because ${violationCause(summary) ?? unmetObjective(summary)}.`;
+      return `the run failed because ${summary.damage?.[0]?.text ?? violationCause(summary) ?? unmetObjective(summary)}.`;
     case "invalid":
       return `this run says nothing about the network${invalidReason(summary)}.`;
   }
@@ -54,6 +54,7 @@ function successShare({ operations, metrics }: Summary): string {
     : `${formatRatio(metrics.success_ratio)} of ${plural(offered, "operation")} succeeded`;
 }
 
+/** Returns the cause from an older summary, which has no list of damage. */
 function violationCause(summary: Summary): string | undefined {
   const { violation } = firstViolation(summary) ?? {};
   if (violation === undefined) return undefined;

@@ -115,3 +115,20 @@ export function faultVerificationOf({ applied, measured = [], relayGroups }: Sum
 /** Describes the groups that may have bridged a partition. */
 export const relayText = (groups: readonly string[]): string =>
   `pods of ${groups.length === 1 ? "the group" : "the groups"} ${groups.join(", ")} were on neither side and may have relayed traffic`;
+
+export type FaultEvent = readonly [atMs: number | null, what: string];
+
+/** Returns the events of one member that a fault hit. A single container is named as `<pod>/<container>`. */
+export function memberEvents(
+  { kind, container }: FaultEvidence,
+  member: FaultEvidence["members"][number],
+): FaultEvent[] {
+  const { pod, goneAtMs, readyAtMs, restartedAtMs, down, endedByCrash } = member;
+  const name = container === undefined ? pod : `${pod}/${container}`;
+  return [
+    [goneAtMs, `${name} ${faultTraits[kind].state}`],
+    ...(down === undefined ? [] : [[down.untilMs, `${name} allowed to start`] satisfies FaultEvent]),
+    ...(restartedAtMs === undefined ? [] : [[restartedAtMs, `${name} restarted`] satisfies FaultEvent]),
+    [readyAtMs, `${name} ${endedByCrash ? "crashed by another fault" : faultTraits[kind].back}`],
+  ];
+}

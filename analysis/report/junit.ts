@@ -1,6 +1,7 @@
 import type { PropertyResult, Summary } from "../../schema/results/summary.ts";
 import { isFailingProperty } from "../verdict.ts";
 import { conclusion } from "./conclusion.ts";
+import { damageSentences, damageTitle, numbered } from "./damage-text.ts";
 import { formatBounds, upperFirst } from "./format.ts";
 import { emptyHtml, type Html, html } from "./html/markup.ts";
 import { distinctObjectives, measuredValue } from "./requirements.ts";
@@ -42,11 +43,18 @@ export function junitSuites(summary: Summary): JunitSuite[] {
   };
   return Object.entries(suites).map(([title, cases]) => ({
     name: `${experiment} ${title}`,
-    cases,
+    cases: cases.map((one) => withDamage(one, summary)),
     seconds: loadSeconds(summary),
     started,
     properties: { conclusion: upperFirst(conclusion(summary)), run, verdict, system, target },
   }));
+}
+
+/** Starts the text of a failure with the run's damage, because CI systems show each failed case by itself. */
+function withDamage(testCase: JunitCase, summary: Summary): JunitCase {
+  const items = numbered(damageSentences(summary));
+  if (testCase.outcome !== "failed" || items.length === 0) return testCase;
+  return { ...testCase, text: [`${damageTitle}:`, ...items, "", testCase.text].join("\n") };
 }
 
 /** Renders suites as one JUnit document. */

@@ -1,9 +1,13 @@
 import type { CheckerResult, Summary, TextTable } from "../../schema/results/summary.ts";
+import { type Excerpt, type ExcerptLimits, excerptRows } from "../timeline/excerpt.ts";
+import { formatRow } from "../timeline/timeline.ts";
 import { failureAdvice, orderedReasons } from "./advice.ts";
 import { blindSpotsText, conclusion } from "./conclusion.ts";
+import { damageSentences, damageTitle, numbered } from "./damage-text.ts";
 import { describeFaults } from "./fault-narrative.ts";
 import { plural, upperFirst } from "./format.ts";
 import { formatKeyFigure, keyFigures, runOriginText, verdictLabels } from "./headline.ts";
+import { captureLink, logsCommand } from "./next-steps.ts";
 import { firstViolation } from "./requirements.ts";
 import {
   checkerText,
@@ -22,7 +26,7 @@ const verdictEmojis: Readonly<Record<Summary["verdict"], string>> = { pass: "✅
  * evidence, then the details. External text is escaped, so that it cannot inject a tag, a link, a mention or a table
  * cell.
  */
-export function renderMarkdown(summary: Summary): string {
+export function renderMarkdown(summary: Summary, excerpt: Excerpt | null = null): string {
   const { first, others } = orderedCheckers(summary);
   const checkerSections = (checker: CheckerResult) => [
     escapeMarkdown(checkerText(checker, summary)),
@@ -32,10 +36,12 @@ export function renderMarkdown(summary: Summary): string {
   const sections = [
     `## ${verdictEmojis[summary.verdict]} ${verdictLabels[summary.verdict].word}: ${escapeMarkdown(summary.experiment)}`,
     escapeMarkdown(upperFirst(conclusion(summary))),
+    damageSection(summary),
     summaryTable(requirementsTable(summary)),
     proofTable(firstViolation(summary)?.violation.proof),
     reasonList(orderedReasons(summary)),
     withCode(failureAdvice(summary) || blindSpotsText(summary)),
+    ...(excerpt === null ? [] : [timelineSection(summary, excerpt), capturesSection(excerpt)]),
     keyFigures(summary)
       .map((one) => `**${escapeMarkdown(formatKeyFigure(one))}** ${escapeMarkdown(one.name)}`)
       .join(" · "),
@@ -50,6 +56,38 @@ export function renderMarkdown(summary: Summary): string {
     `<sub>${escapeMarkdown(runOriginText(summary))}</sub>`,
   ];
   return `${sections.filter((section) => section !== "").join("\n\n")}\n`;
+}
+
+function damageSection(summary: Summary): string {
+  const items = numbered(damageSentences(summary).map(escapeMarkdown));
+  return items.length === 0 ? "" : `**${damageTitle}**\n\n${items.join("\n")}`;
+}
+
+const excerptLimits: ExcerptLimits = { containers: 3, linesOfSuspect: 6, linesOfOther: 0, events: 4, lineLength: 200 };
+const maxCaptures = 12;
+
+function timelineSection({ experiment, run }: Summary, excerpt: Excerpt): string {
+  const { anchor, lines, problems } = excerpt;
+  const rows = excerptRows(excerpt, excerptLimits).map(formatRow);
+  const command = markdownCode(logsCommand(`${experiment}/${run}`, anchor));
+  return [
+    `**Timeline around ${escapeMarkdown(anchor.title)}**`,
+    // Every row is one line that starts with its time, so a member's text cannot close the fence.
+    ...(rows.length === 0 ? [] : [["```text", ...rows, "```"].join("\n")]),
+    lines === null ? "The run has no member logs." : `${command} prints more.`,
+    ...problems.map(escapeMarkdown),
+  ].join("\n\n");
+}
+
+function capturesSection({ captures }: Excerpt): string {
+  const items = captures.slice(0, maxCaptures).map((capture) => {
+    const { pod, item, occasion, problem } = capture;
+    const name = escapeMarkdown(`${item} of ${pod} (${occasion})`);
+    const link = captureLink(capture);
+    return `- ${link === undefined ? name : `[${name}](${link})`}${problem === undefined ? "" : `: ${escapeMarkdown(problem)}`}`;
+  });
+  if (captures.length > maxCaptures) items.push(`- report.html lists all ${captures.length} captures.`);
+  return items.length === 0 ? "" : `**Captures**\n\n${items.join("\n")}`;
 }
 
 /** Escapes Markdown and HTML syntax in a text, and replaces control characters. */

@@ -78,11 +78,16 @@ type Violation = CheckerResult["violations"][number];
 export function firstViolation({
   verdict,
   checkers = [],
+  damage = [],
 }: Summary): { checker: CheckerResult; violation: Violation } | undefined {
   if (verdict !== "fail") return undefined;
-  return checkers
-    .flatMap((checker) => checker.violations.map((violation) => ({ checker, violation })))
-    .find(({ violation }) => !violation.allowed);
+  const failing = checkers
+    .flatMap((checker) => checker.violations.map((violation, index) => ({ checker, violation, index })))
+    .filter(({ violation }) => !violation.allowed);
+  const [earliest] = damage.flatMap(({ violation }) => violation ?? []);
+  return (
+    failing.find(({ checker, index }) => checker.name === earliest?.checker && index === earliest.index) ?? failing[0]
+  );
 }
 
 /**

@@ -2,6 +2,7 @@ import { stripVTControlCharacters, styleText } from "node:util";
 import type { CheckerResult, Reason, Summary, TextTable, Verdict } from "../../schema/results/summary.ts";
 import { failureAdvice, orderedReasons } from "./advice.ts";
 import { blindSpotsText, conclusion } from "./conclusion.ts";
+import { damageSentences, damageTitle, numbered } from "./damage-text.ts";
 import { failureRows } from "./failures.ts";
 import { describeFaults } from "./fault-narrative.ts";
 import { disruptionTerm, finalityLegend } from "./fault-text.ts";
@@ -25,6 +26,8 @@ export interface TerminalRenderOptions {
   readonly width: number;
   /** The path of the full report, which is printed at the end. */
   readonly report?: string;
+  /** Commands and paths that precede the path of the report. They are not wrapped, so that they can be copied. */
+  readonly nextSteps?: readonly string[];
 }
 
 type Style = Parameters<typeof styleText>[0];
@@ -68,11 +71,16 @@ export function renderSummary(summary: Summary, options: TerminalRenderOptions):
   const proof = firstViolation(summary)?.violation.proof;
   const verdict = [
     verdictSentence(summary, options.width, paint),
+    damageSection(summary, paint, wrap),
     requirementRows(requirementsOf(summary), options),
     proof === undefined ? "" : proofTable(proof, maxEvidenceRows, paint),
     reasonList("Why the run is invalid", mainReason === undefined ? [] : [mainReason], paint, wrap),
     wrap(blindSpotsText(summary), 0),
-    lines(wrap(failureAdvice(summary), 0), options.report === undefined ? "" : `Report: ${options.report}`),
+    lines(
+      wrap(failureAdvice(summary), 0),
+      ...(options.nextSteps ?? []).map(sanitizeForTerminal),
+      options.report === undefined ? "" : `Report: ${options.report}`,
+    ),
   ];
   return `${[...details, ...verdict].filter((section) => section !== "").join("\n\n")}\n`;
 }
@@ -113,6 +121,11 @@ function verdictSentence(summary: Summary, width: number, paint: Paint): string 
   const word = summary.verdict.toUpperCase();
   const text = wrapText(`${word}: ${sanitizeForTerminal(conclusion(summary))}`, width, 0);
   return paint("bold", paint(verdictStyle[summary.verdict], word) + text.slice(word.length));
+}
+
+function damageSection(summary: Summary, paint: Paint, wrap: Wrap): string {
+  const items = numbered(damageSentences(summary)).map((item) => wrap(item, 3));
+  return items.length === 0 ? "" : lines(paint("bold", damageTitle), ...items);
 }
 
 /** Lays out the result, the name and the evidence in columns. The last two wrap, and the name gets at most half of their space. */

@@ -6,6 +6,7 @@ import { readRunRecord } from "../compare/runs.ts";
 import { readTraces } from "../results/optional-files.ts";
 import { readSummary } from "../stored-summary.ts";
 import type { Analysis } from "../summary.ts";
+import { readExcerpt } from "../timeline/excerpt.ts";
 import { writeAtomically } from "../write-atomically.ts";
 import type { NamedOverlay } from "./charts/run-charts.ts";
 import { renderAnalysis } from "./html/analysis-page.ts";
@@ -38,13 +39,15 @@ export async function writeReports(
   overlay: NamedOverlay | null = null,
 ): Promise<Record<ReportFormat, string>> {
   const isLost = analysis.completeRun === null && analysis.summary !== analysis.recomputed;
+  const excerpt = await readExcerpt(runFolder, analysis.summary);
   const texts: Record<ReportFormat, string> = {
     html: renderReport(analysis, {
       overlay,
+      excerpt,
       traces: await readTraces(runFolder),
       pictures: await readPictures(runFolder),
     }),
-    markdown: renderMarkdown(analysis.summary),
+    markdown: renderMarkdown(analysis.summary, excerpt),
     junit: renderJunit(analysis.summary),
     analysis: renderAnalysis(`${analysis.summary.experiment}/${analysis.summary.run}`, analysis.completeRun),
   };

@@ -1,5 +1,6 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
+import { type Diagnostics, diagnosticsFile, diagnosticsSchema } from "../../schema/results/diagnostics.ts";
 import { type TracesFile, tracesFileSchema } from "../../schema/results/telemetry-files.ts";
 
 /**
@@ -25,3 +26,10 @@ export async function readTraces(runFolder: string): Promise<OptionalResult<Trac
   );
   return found !== null && "traces" in found && found.traces.length === 0 ? null : found;
 }
+
+/** Reads the index of a run's captures and omitted log lines. */
+export const readDiagnostics = (runFolder: string): Promise<OptionalResult<Diagnostics>> =>
+  readOptional(
+    async () => diagnosticsSchema.parse(JSON.parse(await readFile(join(runFolder, diagnosticsFile), "utf8"))),
+    `${diagnosticsFile} is damaged, so captures and omitted log lines are not shown.`,
+  );

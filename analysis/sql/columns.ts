@@ -143,6 +143,22 @@ export const sqlTables = (): Readonly<Record<string, SqlTable>> => ({
       column("gone_us", "BIGINT", "when its deletion began; null if it stayed"),
     ],
   },
+  logs: {
+    description: "One row per log line of a member (`logs.jsonl`); empty if the run kept no logs.",
+    columns: [
+      run,
+      column(
+        "line",
+        "INTEGER",
+        "position in the file, from 1; it orders the lines of a container that have the same time",
+      ),
+      column("at_us", "BIGINT", "when it was written, on the clock of the member's node"),
+      column("at_s", "DOUBLE", "the same in seconds into the measure phase, as `orrery logs` prints it"),
+      column("pod", "VARCHAR", "pod that wrote it"),
+      column("container", "VARCHAR", "its container"),
+      column("text", "VARCHAR", "the line, without escape sequences and control characters"),
+    ],
+  },
   series: {
     description: "One row per sample of a Prometheus series (`metrics.json`); empty if Prometheus was not queried.",
     columns: [

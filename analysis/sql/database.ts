@@ -4,11 +4,14 @@ import { type DuckDBConnection, DuckDBInstance, type DuckDBValue, StatementType 
 import { fileInputError, InputError, messageOf } from "../../schema/errors.ts";
 import { linksOf } from "../../schema/links/link-set.ts";
 import { unshapedLink } from "../../schema/links/links.ts";
+import { visibleText } from "../../schema/logs/line-matcher.ts";
+import { logFile } from "../../schema/logs/log-format.ts";
 import { eventColumns, type WorkerResult } from "../../schema/results/run-files.ts";
 import { clockDriftMs } from "../checks/clock.ts";
 import { failureCountOf } from "../metrics/merge-workers.ts";
 import { placementOf } from "../metrics/placement.ts";
 import { type RunData, readRun } from "../results/read-run.ts";
+import { scanLines, wholeRun } from "../timeline/scan-lines.ts";
 import { sqlTables, systemTables } from "./columns.ts";
 
 type Cell = string | number | boolean | null;
@@ -24,8 +27,11 @@ export interface SqlResult {
 export class ResultsDatabase {
   readonly #instance: DuckDBInstance;
   readonly #connection: DuckDBConnection;
+  readonly #runs: readonly CompleteRunData[];
+  #logsLoaded: Promise<void> | undefined;
 
-  private constructor(instance: DuckDBInstance, connection: DuckDBConnection) {
+  private constructor(instance: DuckDBInstance, connection: DuckDBConnection, runs: readonly CompleteRunData[]) {
+    this.#runs = runs;
     this.#instance = instance;
     this.#connection = connection;
   }
@@ -42,7 +48,7 @@ export class ResultsDatabase {
       autoinstall_known_extensions: "false",
       autoload_known_extensions: "false",
     });
-    const database = new ResultsDatabase(instance, await instance.connect());
+    const database = new ResultsDatabase(instance, await instance.connect(), runs);
     try {
       await database.#createTables(runs, studies);
       return database;
@@ -60,6 +66,11 @@ export class ResultsDatabase {
   async query(sql: string): Promise<SqlResult> {
     if (sql.trim() === "") {
       throw badQuery("the query is empty.");
+    }
+    // Logs can be much larger than all other tables, so they are loaded only for a query that names them.
+    if (/\blogs\b/i.test(sql)) {
+      this.#logsLoaded ??= this.#loadLogs();
+      await this.#logsLoaded;
     }
     try {
       const statements = await this.#connection.extractStatements(sql);
@@ -93,6 +104,7 @@ export class ResultsDatabase {
     await this.#insert("placements", runs.flatMap(placementRows));
     await this.#insert("series", runs.flatMap(seriesRows));
     await this.#insert("links", runs.flatMap(linkRows));
+    await this.#insert("logs", []);
     const stored = { events: { columns: eventColumns }, recovery_events: { columns: eventColumns }, ...systemTables() };
     const files: string[] = [];
     for (const [name, { columns }] of Object.entries(stored)) {
@@ -106,6 +118,30 @@ export class ResultsDatabase {
     await this.#connection.run(`SET allowed_paths = [${files.map(sqlLiteral).join(", ")}]`);
     await this.#connection.run("SET enable_external_access = false");
     await this.#connection.run("SET lock_configuration = true");
+  }
+
+  /** @throws InputError if a log is damaged, so that queries never use partial data */
+  async #loadLogs(): Promise<void> {
+    const appender = await this.#connection.createAppender("logs");
+    try {
+      for (const { folder, spec, conductor } of this.#runs.filter((run) => existsSync(join(run.folder, logFile)))) {
+        const measureFromMs = (conductor.startAtMs ?? 0) + spec.phases.warmupMs;
+        let line = 0;
+        const damaged = await scanLines(folder, wholeRun, ({ atMs, pod, container, text }) => {
+          line += 1;
+          appender.appendVarchar(spec.run);
+          appender.appendInteger(line);
+          appender.appendBigInt(BigInt(Math.round(atMs * 1000)));
+          appender.appendDouble((atMs - measureFromMs) / 1000);
+          for (const value of [pod, container, visibleText(text)]) appender.appendVarchar(value);
+          appender.endRow();
+        });
+        if (damaged > 0)
+          throw fileInputError(join(folder, logFile), "the file is damaged.", "`orrery logs` prints its intact lines.");
+      }
+    } finally {
+      appender.closeSync();
+    }
   }
 
   /** Creates a table and inserts the rows. The values of each row must be in column order. */

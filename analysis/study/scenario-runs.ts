@@ -9,6 +9,7 @@ import { type Scenario, timingIn } from "../../schema/study/scenarios.ts";
 import { baselineScenario } from "../../schema/study/standard-scenarios.ts";
 import { mainReason } from "../report/advice.ts";
 import { conclusion } from "../report/conclusion.ts";
+import { otherDamageText } from "../report/damage-text.ts";
 import { runsLeft } from "./next-run.ts";
 
 /** The parts of a study that decide its next run. */
@@ -83,7 +84,7 @@ export function restartMsOf({ kind, atMs, backMs, downMs = 0 }: RunFindings["fau
 /** A run's conclusion omits a long reason for an invalid verdict. A card has no other place for it, so a row quotes it. */
 function rowConclusion(summary: Summary): string {
   const reason = summary.verdict === "invalid" ? mainReason(summary) : undefined;
-  return reason?.text ?? conclusion(summary);
+  return `${reason?.text ?? conclusion(summary)} ${otherDamageText(summary)}`.trimEnd();
 }
 
 /** A shorter load after the fault cannot show that the network works again. */

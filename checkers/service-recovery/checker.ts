@@ -36,6 +36,7 @@ export const serviceRecovery: BuiltInChecker = {
     "failed-upgrade": {
       description: "A new version did not start on the data of its member.",
       property: "upgrade",
+      isCause: true,
       sharesName: true,
       needsHealthyCluster: true,
     },

@@ -30,8 +30,8 @@ export function judgeUpgrades(run: MeasuredRun, upgrades: readonly ExecutedUpgra
   );
   const exited = restarts.find(({ outcome }) => outcome === "exited");
   if (exited !== undefined) {
-    const cause = `${versionName(exited.planned)} did not start a second time on the data of ${exited.pod}`;
-    return { violation: { kind: "failed-upgrade", cause, text: `${cause}: ${exited.detail}` } };
+    const cause = `${versionName(exited.planned)} did not start a second time on the data of ${exited.pod}: ${exited.detail}`;
+    return { violation: { kind: "failed-upgrade", cause, text: cause } };
   }
   const [doubt] = upgrades.flatMap((upgrade) => whyUnproved(run, upgrade) ?? []);
   if (doubt !== undefined) return { unknown: { text: `${doubt}.`, fix: fixes.upgrade } };

@@ -1,13 +1,17 @@
-import type { Endpoint } from "../../schema/run/spec.ts";
+import { hasAffectedLinks } from "../../schema/links/link-set.ts";
+import type { Endpoint, FaultEvidence } from "../../schema/run/spec.ts";
 import type { BlockReader } from "../../workloads/core/connector.ts";
 import { normalizeHex } from "../../workloads/core/hex.ts";
 import { formatValue } from "../../workloads/core/json-difference.ts";
 import type { Replay, WholeAnswerReader } from "../../workloads/core/whole-answers.ts";
+import { faultTimesOf } from "../shared/liveness/timeline.ts";
 import { resultsOf } from "./ledger-check.ts";
 import { type Difference, rankAnswers, replayText } from "./observations.ts";
 
 /** Members are examined once they have not shared a new block for this long, although some of them have one. */
 const divergedForMs = 8_000;
+/** A restarted member gets this long to fetch its next block. */
+const rejoinMs = 15_000;
 /** The limits for the search below the lowest head, and for the transactions of one block. */
 const maxDepth = 128;
 const maxReplays = 500;
@@ -40,6 +44,22 @@ export class DivergenceWatch {
   /** The members that execute a transaction differently. It is empty once they share a later block, as after a partition. */
   get differences(): readonly Difference[] {
     return this.#split?.differences ?? [];
+  }
+
+  /**
+   * Returns true if the split is permanent, so that the run may end. A fault can also keep members apart, so the split
+   * must outlast all faults.
+   *
+   * @param reconnectMs The time that members may need to find each other after a link fault
+   */
+  isPermanent(nowMs: number, faults: readonly FaultEvidence[], reconnectMs: number): boolean {
+    const waitedMs = (some: readonly FaultEvidence[]): number => nowMs - faultTimesOf(some).faultsToMs;
+    return (
+      this.differences.length > 0 &&
+      this.#members.every(({ head }) => head >= 0) &&
+      waitedMs(faults) >= rejoinMs &&
+      waitedMs(faults.filter(hasAffectedLinks)) >= reconnectMs
+    );
   }
 
   async update(atMs: number): Promise<void> {

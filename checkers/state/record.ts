@@ -1,3 +1,5 @@
+import { log } from "../../nodes/shared/log.ts";
+import { messageOf } from "../../schema/errors.ts";
 import { comparedPods } from "../../schema/network/groups.ts";
 import type { Endpoint, RunSpec } from "../../schema/run/spec.ts";
 import { sleepUntil } from "../../workloads/core/clock.ts";
@@ -5,6 +7,7 @@ import type { LedgerConnector, LedgerReader } from "../../workloads/core/ledger-
 import { seededRandom, shuffled } from "../../workloads/core/random.ts";
 import type { BuiltInRecorder, DriverWorker } from "../../workloads/core/recorder.ts";
 import type { PresetBlockReader } from "../../workloads/core/whole-answers.ts";
+import { limits } from "../shared/liveness/limits.ts";
 import { AccountCheck, keysOf } from "./account-check.ts";
 import { AnswerCheck } from "./answer-check.ts";
 import { DivergenceWatch } from "./divergence-watch.ts";
@@ -26,7 +29,7 @@ const pollsPerRound = 4;
 /** Rounds are less frequent in a long run, which limits the size of the observations. */
 const maxRounds = 300;
 
-type Worker = Pick<DriverWorker, "spec" | "clock" | "startUs" | "stop" | "over"> & {
+type Worker = Pick<DriverWorker, "spec" | "clock" | "startUs" | "stop" | "over" | "status"> & {
   readonly connector: Pick<LedgerConnector, "ledger" | "stateRules" | "chainTraits">;
 };
 type Settings = NonNullable<RunSpec["state"]>;
@@ -47,6 +50,7 @@ class StateRecorder implements BuiltInRecorder {
   readonly #pollMs: number;
   readonly #ended = new AbortController();
   readonly #loops: Promise<void>[] = [];
+  #isSplit = false;
   #peakFinal = 0;
   #round = 0;
   #nextRoundAtMs = 0;
@@ -88,6 +92,7 @@ class StateRecorder implements BuiltInRecorder {
       .map(({ property }) => property)
       .filter((one) => !isExpected(one));
     if (this.#answers?.hasConflict) violated.push(this.#answers.property);
+    if (this.#isSplit) violated.push("answers");
     return violated.some((property) => !this.#settings.waived.includes(property)) ? { violation: true } : {};
   }
 
@@ -124,8 +129,21 @@ class StateRecorder implements BuiltInRecorder {
     this.#divergence = divergence;
     this.#repeat(async () => {
       await divergence.update(this.#nowMs);
+      this.#isSplit = await this.#hasPermanentSplit(divergence);
       await this.#sleep((pollsPerRound - 1) * this.#pollMs, this.#ended.signal);
     });
+  }
+
+  async #hasPermanentSplit(divergence: DivergenceWatch): Promise<boolean> {
+    if (divergence.differences.length === 0) return false;
+    const { spec } = this.#worker;
+    try {
+      const faults = spec.faults.length === 0 ? [] : (await this.#worker.status()).faults;
+      return divergence.isPermanent(this.#nowMs, faults, spec.chain?.settleMs ?? limits.settleMs);
+    } catch (error) {
+      log("warn", "the state of the faults could not be read", { error: messageOf(error) });
+      return false;
+    }
   }
 
   #followLedger(reader: LedgerReader, fieldNames: readonly string[]): void {

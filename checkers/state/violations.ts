@@ -60,9 +60,7 @@ export function violationOf(differences: readonly Difference[], circumstances: C
   ];
   return {
     kind,
-    cause: isDisputed
-      ? `members served different ${values}`
-      : `${formatNames(differences.map((one) => one.pod).sort())} served wrong ${values}`,
+    cause: causeOf(earliest, differences, isDisputed),
     text: clauses.join("; "),
     atMs: timeOf(differences, circumstances),
     proof: {
@@ -73,6 +71,18 @@ export function violationOf(differences: readonly Difference[], circumstances: C
         .map((one) => [one.pod, String(one.height), one.subject, one.served, one.expected, formatFirstHeight(one)]),
     },
   };
+}
+
+/** Names the members that differ, and the block or the transaction on which they first do. */
+function causeOf(earliest: Difference, differences: readonly Difference[], isDisputed: boolean): string {
+  const { property, transaction, height, witnesses } = earliest;
+  const { values } = stateProperties[property];
+  const pods = formatNames(differences.map(({ pod }) => pod).sort());
+  const subject = transaction && `transaction ${transaction.hash} of block ${height}`;
+  if (isDisputed && subject !== undefined && witnesses.length > 0)
+    return `${pods} disagreed with ${formatNames(witnesses)} on ${subject}`;
+  const place = subject === undefined ? `from height ${formatFirstHeight(earliest)}` : `about ${subject}`;
+  return `${isDisputed ? "members served different" : `${pods} served wrong`} ${values} ${place}`;
 }
 
 const timeOf = (differences: readonly Difference[], { measureFromMs }: Circumstances): number =>

@@ -106,7 +106,9 @@ const textOf = (value: unknown): string =>
 function plainTable({ columns, rows }: SqlResult): string {
   const isNumber = (value: unknown): boolean => typeof value === "number";
   const cells = rows.map((row) => row.map((value) => (isNumber(value) ? rounded(value as number) : textOf(value))));
-  const widths = columns.map((name, at) => Math.max(name.length, ...cells.map((row) => (row[at] ?? "").length)));
+  const widths = columns.map((name, at) =>
+    cells.reduce((most, row) => Math.max(most, (row[at] ?? "").length), name.length),
+  );
   const line = (row: readonly string[], values: readonly unknown[]): string =>
     row
       .map((text, at) => (isNumber(values[at]) ? text.padStart(widths[at] ?? 0) : text.padEnd(widths[at] ?? 0)))

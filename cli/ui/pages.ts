@@ -7,6 +7,7 @@ import { type Html, html } from "../../analysis/report/html/markup.ts";
 import { reportFiles } from "../../analysis/report/write-reports.ts";
 import { studiesFolder } from "../../analysis/results/run-folders.ts";
 import { sourceRoot } from "../../toolchain/source-root.ts";
+import { captureResponse } from "./captures.ts";
 import { compareFolders } from "./compare-page.ts";
 import { experimentPage } from "./experiment-page.ts";
 import type { Links } from "./links.ts";
@@ -122,6 +123,11 @@ export function createRoutes(results: string, links: Links, warn: (text: string)
   app.get(`/results/:experiment/:run/${reportFiles.html}`, async (context) => {
     const { experiment, run } = context.req.param();
     return context.html(await resultFile(results, [experiment, run, reportFiles.html]));
+  });
+  app.get("/results/:experiment/:run/captures/:path{.+}", async (context) => {
+    const { experiment, run, path } = context.req.param();
+    await requireRun(results, `${experiment}/${run}`);
+    return await captureResponse(join(results, experiment, run), `captures/${path}`);
   });
   app.get(`/results/:experiment/${studiesFolder}/:study/:id/study.html`, async (context) => {
     const { experiment, study, id } = context.req.param();

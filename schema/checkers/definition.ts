@@ -49,6 +49,8 @@ export interface BuiltInViolationKind extends Omit<ViolationKind, "metric"> {
   readonly sharesName?: true;
   /** A correct network can show this violation if a node fails or a pod is removed from outside the experiment. */
   readonly needsHealthyCluster?: true;
+  /** Although it needs a healthy cluster, this violation causes others, so the verdict lists it before them. */
+  readonly isCause?: true;
 }
 
 /** A checker in the registry. Only built-in checkers use the members that {@link CheckerDefinition} lacks. */

@@ -1,5 +1,5 @@
 import { faultTraits, replacesPods } from "../faults/faults.ts";
-import type { PodRecord } from "../network/member-pods.ts";
+import { isReadyPod, type PodRecord } from "../network/member-pods.ts";
 import type { FaultEvidence, RunSpec } from "../run/spec.ts";
 import type { ConductorResult } from "./run-files.ts";
 import type { PodChange } from "./summary.ts";
@@ -59,6 +59,54 @@ export function podChanges({ spec, conductor }: ConductorRecord): PodChange[] {
     return { pod, atMs: startAtMs, by: "others", what: "absent when the load began" };
   });
   return [...missing, ...changes].sort((one, other) => one.atMs - other.atMs);
+}
+
+/** An exit of a container that no fault, action or outside change asked for. */
+export interface CrashExit extends Readonly<PodRecord["ends"][number]> {
+  readonly pod: string;
+  /** The end of the container's previous program, or minus infinity. */
+  readonly previousExitAtMs: number;
+  /** False if `restarts` tolerates the exit, because it came during the restart after a fault. */
+  readonly isCounted: boolean;
+  /** True if the pod was ready when it was last seen, or was replaced. */
+  readonly hasRecovered: boolean;
+  /** The fault or upgrade from which the pod was still starting. */
+  readonly restart?: { readonly fault: FaultEvidence; readonly stoppedAtMs: number };
+}
+
+/**
+ * Returns the exits that count as `restarts`, and the tolerated exits of a replacement pod. An exit after which such a
+ * pod became ready for the first time is omitted, because a program may exit until its name resolves.
+ */
+export function crashExits({ conductor }: ConductorRecord): CrashExit[] {
+  const { members, faults, upgradesBeforeLoad = [] } = conductor;
+  const all = [...upgradesBeforeLoad, ...faults];
+  const secondStarts = secondStartsOf(all);
+  const exited = (members?.pods ?? []).filter(({ ends }) => ends.length > 0);
+  return exited.flatMap((original) => {
+    const record = withoutSecondStart(original, secondStarts);
+    const { pod, uid, readyAtMs, ends } = record;
+    const [restart] = all.flatMap((fault) =>
+      fault.members
+        .filter((member) => member.replacementUid === uid && !wasTarget(member, uid))
+        .map(({ goneAtMs }) => ({ fault, stoppedAtMs: goneAtMs ?? record.seenAtMs })),
+    );
+    return ends.flatMap((end, index) => {
+      const causes = faults.filter((fault) => exitsCausedBy(fault, record).includes(end));
+      const isCrash = causes.every((fault) => fault === restart?.fault && end.atMs >= (readyAtMs ?? 0));
+      if (!isCrash || lostContainerReasons.includes(end.reason)) return [];
+      const previous = ends.slice(0, index).findLast(({ container }) => container === end.container);
+      const isStarting = causes.length > 0 || end.atMs <= (readyAtMs ?? Infinity) + faultExitGraceMs;
+      return {
+        ...end,
+        pod,
+        previousExitAtMs: previous?.atMs ?? restart?.stoppedAtMs ?? -Infinity,
+        isCounted: causes.length === 0,
+        hasRecovered: isReadyPod(record) || record.goneAtMs !== null,
+        ...(restart !== undefined && isStarting && { restart }),
+      };
+    });
+  });
 }
 
 /** Omits the deletion and the exits that belong to a second start, because the property `upgrade` judges them. */

@@ -5,6 +5,7 @@ import { environmentSchema } from "./environment.ts";
 import { failureGroupSchema } from "./failures.ts";
 import { percentilesMs } from "./percentiles.ts";
 import { referenceSchema } from "./run-files.ts";
+import { damageSchema, haltSchema } from "./summary-damage.ts";
 import { faultSummarySchema, linksSummarySchema } from "./summary-faults.ts";
 import {
   durabilitySummarySchema,
@@ -151,6 +152,10 @@ export const summarySchema = z.strictObject({
   started: z.iso.datetime().nullable(),
   verdict: z.enum(verdicts),
   valid: z.boolean(),
+  /** The things that went wrong, the first damage first. Absent for a pass, and in older summaries. */
+  damage: z.array(damageSchema).optional(),
+  /** The periods without progress. Absent if there were none, and in older summaries. */
+  halts: z.array(haltSchema).optional(),
   /** The reasons why the run is not valid; empty when it is. */
   reasons: z.array(reasonSchema),
   /** Warnings that do not make the run invalid. */

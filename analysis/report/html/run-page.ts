@@ -1,4 +1,3 @@
-import type { FaultEvidence } from "../../../schema/faults/evidence.ts";
 import { faultTraits } from "../../../schema/faults/faults.ts";
 import type { CheckerResult, Reason, Summary } from "../../../schema/results/summary.ts";
 import type { TracesFile } from "../../../schema/results/telemetry-files.ts";
@@ -8,14 +7,16 @@ import { mergeTimeline } from "../../metrics/merge-workers.ts";
 import { placementOf } from "../../metrics/placement.ts";
 import type { OptionalResult } from "../../results/optional-files.ts";
 import type { Analysis } from "../../summary.ts";
+import type { Excerpt } from "../../timeline/excerpt.ts";
 import { failureAdvice, orderedReasons } from "../advice.ts";
 import { distributionFigure, type NamedOverlay, timeFigures, timelineEndMs } from "../charts/run-charts.ts";
 import { traceFigures } from "../charts/trace-waterfall.ts";
 import { versionFigure } from "../charts/versions.ts";
 import { blindSpotsText, conclusion } from "../conclusion.ts";
+import { damageSentences, damageTitle } from "../damage-text.ts";
 import { failureRows } from "../failures.ts";
 import { describeFaults } from "../fault-narrative.ts";
-import { disruptionTerm, finalityLegend } from "../fault-text.ts";
+import { disruptionTerm, type FaultEvent, finalityLegend, memberEvents } from "../fault-text.ts";
 import { formatCount, formatMs, formatRatio, plural, upperFirst } from "../format.ts";
 import { formatKeyFigure, keyFigures, runOriginText, verdictLabels } from "../headline.ts";
 import { firstViolation } from "../requirements.ts";
@@ -26,10 +27,12 @@ import { collapseIfLong, emptyHtml, type Html, html, htmlTable, type StatusBadge
 import { memberFigures, pairwiseMetricTables, podTables } from "./members-section.ts";
 import { type Picture, pictureSection } from "./pictures.ts";
 import { applicationMetricsSection } from "./system-metrics-section.ts";
+import { timelineLink, timelineSection } from "./timeline-section.ts";
 
 /** Optional report content in addition to the analysis. */
 export interface ReportExtras {
   readonly overlay?: NamedOverlay | null;
+  readonly excerpt?: Excerpt | null;
   readonly traces?: OptionalResult<TracesFile>;
   readonly pictures?: readonly Picture[];
 }
@@ -42,7 +45,7 @@ export function renderReport(
   { data, completeRun, summary }: Pick<Analysis, "data" | "completeRun" | "summary">,
   extras: ReportExtras = {},
 ): string {
-  const { overlay = null, traces = null, pictures = [] } = extras;
+  const { overlay = null, excerpt = null, traces = null, pictures = [] } = extras;
   const run = completeRun !== null && completeRun.totals.size > 0 ? completeRun : null;
   const grid = run === null ? null : memberGrid(run);
   const points = run === null ? [] : mergeTimeline(run.workers, run.spec.phases.warmupMs);
@@ -52,6 +55,7 @@ export function renderReport(
   const checkerSections = (results: readonly CheckerResult[]) =>
     results.filter((result) => result !== violated).map((result) => checkerSection(result, summary, completeRun));
   const sections: (Section | null)[] = [
+    excerpt && timelineSection(summary, excerpt),
     ...checkerSections(first),
     failuresSection(summary),
     run && { id: "time", title: "Over time", content: timeFigures(run, summary, points, overlay) },
@@ -77,7 +81,7 @@ export function renderReport(
   ];
   return renderDocument({
     title: `${summary.experiment}: ${summary.verdict} (${summary.run})`,
-    header: html`${verdictHeader(summary)}${evidence ? renderSection(evidence) : emptyHtml}${figureRow(summary)}`,
+    header: html`${verdictHeader(summary, excerpt)}${evidence ? renderSection(evidence) : emptyHtml}${figureRow(summary)}`,
     sections: sections.filter((section) => section !== null),
   });
 }
@@ -91,7 +95,7 @@ function tracesSection(traces: OptionalResult<TracesFile>, run: CompleteRun): Se
   return { id: "sampled", title: "Sampled operations", content };
 }
 
-function verdictHeader(summary: Summary): Html {
+function verdictHeader(summary: Summary, excerpt: Excerpt | null): Html {
   const { verdict } = summary;
   const { sign, word } = verdictLabels[verdict];
   const advice = failureAdvice(summary) || blindSpotsText(summary);
@@ -99,10 +103,17 @@ function verdictHeader(summary: Summary): Html {
 <p class="origin">${runOriginText(summary)}</p>
 <h1><span class="sign" aria-hidden="true"><span>${sign}</span></span> ${word}</h1>
 <p class="lead">${upperFirst(conclusion(summary))}</p>
-<div id="objectives">${tableIfNotEmpty(requirementsTable(summary))}</div>
+${damageList(summary)}${excerpt === null ? emptyHtml : timelineLink(excerpt)}<div id="objectives">${tableIfNotEmpty(requirementsTable(summary))}</div>
 ${reasonList(orderedReasons(summary))}
 ${advice === "" ? emptyHtml : html`<p class="advice">${withCode(advice)}</p>`}
 </header>`;
+}
+
+function damageList(summary: Summary): Html {
+  const items = damageSentences(summary).map((sentence) => html`<li>${sentence}</li>\n`);
+  return items.length === 0
+    ? emptyHtml
+    : html`<div class="damage"><strong>${damageTitle}</strong><ol>\n${items}</ol></div>\n`;
 }
 
 /** Renders the parts of a text that are in backticks as code. */
@@ -160,8 +171,6 @@ function failuresSection(summary: Summary): Section | null {
   };
 }
 
-type FaultEvent = readonly [atMs: number | null, what: string];
-
 function faultsSection(summary: Summary): Section | null {
   if (summary.faults.length === 0) {
     return null;
@@ -198,18 +207,6 @@ ${duringFaultsTable(summary)}
 ${history}
 <p class="note">${upperFirst(term)} is the time from the injection to the first acknowledged write that started after the last failed or late write. Recovery is measured the same way from the end of the fault. Writes to members that a fault cut off from the majority do not count for ${term}; they do count as disturbed writes.${finalityLegend(summary)}</p>`;
   return { id: "faults", title: "Faults", content };
-}
-
-/** Returns the events of one member that a fault hit. A single container is named as `<pod>/<container>`. */
-function memberEvents({ kind, container }: FaultEvidence, member: FaultEvidence["members"][number]): FaultEvent[] {
-  const { pod, goneAtMs, readyAtMs, restartedAtMs, down, endedByCrash } = member;
-  const name = container === undefined ? pod : `${pod}/${container}`;
-  return [
-    [goneAtMs, `${name} ${faultTraits[kind].state}`],
-    ...(down === undefined ? [] : [[down.untilMs, `${name} allowed to start`] satisfies FaultEvent]),
-    ...(restartedAtMs === undefined ? [] : [[restartedAtMs, `${name} restarted`] satisfies FaultEvent]),
-    [readyAtMs, `${name} ${endedByCrash ? "crashed by another fault" : faultTraits[kind].back}`],
-  ];
 }
 
 /** Returns the leader election event of a fault. A new leader is expected only if the fault took the leader down. */

@@ -84,7 +84,14 @@ p + p { margin-top: 0.6rem; }
 .state { font-weight: 600; white-space: nowrap; }
 p .state { white-space: normal; }
 .verdict:is(.pass, .fail) #objectives caption { position: absolute; clip-path: inset(50%); }
-.verdict .lead { max-width: none; }
+.verdict .lead { max-width: none; overflow-wrap: anywhere; }
+.damage { margin-top: 1rem; overflow-wrap: anywhere; }
+.damage ol { margin: 0.25rem 0 0; padding-left: 1.5rem; }
+.timeline { list-style: none; margin: 0.75rem 0 0; padding: 0.5rem 0; background: var(--wash); font: 0.78rem/1.5 ui-monospace, "SFMono-Regular", Menlo, Consolas, "Liberation Mono", monospace; }
+.timeline li { display: flex; flex-wrap: wrap; padding: 0 0.5rem; }
+.timeline span { white-space: pre-wrap; color: var(--muted); }
+.timeline bdi { flex: 1 1 18rem; white-space: pre-wrap; overflow-wrap: anywhere; }
+.timeline .event { background: var(--failover); font-weight: 700; }
 section + .figure-row { margin-top: 2.75rem; padding-top: 1.5rem; border-top: 1px solid var(--rule); }
 #objectives .scroll { margin-top: 1.25rem; }
 #objectives :is(tbody th, td) { padding-block: 0.3rem; }

@@ -1,6 +1,7 @@
 /** Finds the periods without a new final block, and relates them to the faults. */
 import { median } from "../../../analysis/metrics/numbers.ts";
 import { formatTenths } from "../../../analysis/report/format.ts";
+import type { HaltPeriod } from "../../../schema/results/summary-damage.ts";
 import type { FaultFinality } from "../../../schema/results/summary-faults.ts";
 import { endOfFault, type FaultEvidence, startOfFault } from "../../../schema/run/spec.ts";
 import { limits, never } from "../../shared/liveness/limits.ts";
@@ -45,6 +46,16 @@ export function finalityGapsOf(run: ChainRun, haltedUntilMs: number | undefined)
   const limitMs = Math.max(shortestHaltMs, factor * usualMs);
   return gaps.map((gap) => ({ ...gap, isHalt: gap.toMs === never || lengthOf(gap) > limitMs }));
 }
+
+/** Describes the halts for the timeline. */
+export const haltPeriodsOf = ({ finals, terms, measureFromMs }: ChainRun, gaps: readonly FinalityGap[]): HaltPeriod[] =>
+  gaps
+    .filter(({ isHalt }) => isHalt)
+    .map(({ fromMs, toMs, isOpen }) => ({
+      from_ms: Math.round(fromMs - measureFromMs),
+      to_ms: isOpen ? null : Math.round(toMs - measureFromMs),
+      text: `the ${terms.chain} stayed at ${terms.finalHeight} ${finals.at(fromMs)}`,
+    }));
 
 export const lengthOf = ({ fromMs, toMs }: Pick<FinalityGap, "fromMs" | "toMs">): number => toMs - fromMs;
 

@@ -23,7 +23,7 @@ import { judgeCatchUp, type MemberProgress, measureMemberProgress } from "./catc
 import { judgeCoverage } from "./coverage.ts";
 import { lateFaultWarnings } from "./fault-heights.ts";
 import { FinalBlocks } from "./final-blocks.ts";
-import { finalityGapsOf } from "./finality-gaps.ts";
+import { finalityGapsOf, haltPeriodsOf } from "./finality-gaps.ts";
 import { reportHeightDrops } from "./height-drops.ts";
 import { lastCheckOf } from "./last-checks.ts";
 import { whyMisconfigured, whyTablesIncomplete } from "./observation-checks.ts";
@@ -132,6 +132,7 @@ export function judge(analyzed: JudgeInput, settings: ChainRun["settings"]): Bui
     notes: [...findings.notes, ...drops],
     warnings: lateFaultWarnings(run),
     samples: lookup.samples,
+    halts: haltPeriodsOf(run, gaps),
     amend: (summary) => withChainFields(summary, run, gaps, findings),
     explain: (metric) => {
       if (/_(transactions|entries)$/.test(metric) && lookup.acknowledged === 0)

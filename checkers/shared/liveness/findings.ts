@@ -2,6 +2,7 @@
 import type { EvidenceGap, Violation } from "../../../analysis/checkers/judgement.ts";
 import { undisturbedFix } from "../../../analysis/checkers/outside-disturbance.ts";
 import { haltingStolenShare, wasShortOfCpu } from "../../../analysis/checks/cpu-starvation.ts";
+import { hasCrashDuring } from "../../../analysis/damage/crashes.ts";
 import type { MeasuredRun } from "../../../analysis/measured-run.ts";
 import { formatCount, formatMs, formatNames, formatRatio, plural } from "../../../analysis/report/format.ts";
 import { limits, never } from "./limits.ts";
@@ -19,7 +20,7 @@ export interface PropertyFinding {
 
 /** The parts of a run that show whether something other than the network caused damage. */
 export type Surroundings = Pick<MeasuredRun, "workers" | "startAtMs" | "measureFromMs" | "spec"> &
-  Partial<Pick<MeasuredRun, "conductor">>;
+  Partial<Pick<MeasuredRun, "conductor" | "certainCrashes">>;
 
 export const quieterFix = "Run again on a machine with more free CPU, or with fewer members.";
 export const longerFix =
@@ -27,13 +28,15 @@ export const longerFix =
 
 /**
  * Reports damage as a violation, or as unknown if the machine or a link fault may have caused it. A violation would
- * override the validity checks that detect such causes.
+ * override the validity checks that detect such causes. Crashing members use much CPU themselves, so a shortage does not
+ * excuse the damage during a crash that fails the run anyway.
  */
 export function reportDamage(run: Surroundings, violation: Violation, fromMs: number, toMs: number): PropertyFinding {
   const { cause = violation.text } = violation;
   // Older runs have no measurements of the machine after the load, so the end of the load is always included.
   const sinceMs = Math.min(fromMs, run.measureFromMs + run.spec.phases.measureMs - limits.windowMs);
-  if (wasShortOfCpu(run, sinceMs, toMs, haltingStolenShare)) {
+  const followsCrash = hasCrashDuring(run.certainCrashes ?? [], fromMs, toMs);
+  if (!followsCrash && wasShortOfCpu(run, sinceMs, toMs, haltingStolenShare)) {
     return { unknown: { text: `${cause}, but the machine was short of CPU.`, fix: quieterFix, machine: true } };
   }
   if (run.conductor?.network?.undisturbed === false)
@@ -70,7 +73,8 @@ export function reportOutcomes(
     ...(others.size === 0 || violation.cause !== undefined ? [] : [`also affected: ${formatNames([...others])}`]),
     `if that is normal, ${subject.settings?.[finding.kind] ?? fallback}`,
   ].join("; ");
-  return reportDamage(run, { cause: clause, ...violation, text }, finding.fromMs, finding.toMs);
+  const uncertaintyMs = "usualMs" in finding ? (finding.usualMs ?? 0) : 0;
+  return reportDamage(run, { cause: clause, ...violation, text, uncertaintyMs }, finding.fromMs, finding.toMs);
 }
 
 const formatShare = ({ good, bad }: Counts): string =>

@@ -1,5 +1,6 @@
 import { relative } from "node:path";
 import type { NamedOverlay } from "../../../analysis/report/charts/run-charts.ts";
+import { nextSteps } from "../../../analysis/report/next-steps.ts";
 import { renderSummary } from "../../../analysis/report/terminal.ts";
 import { writeReports } from "../../../analysis/report/write-reports.ts";
 import { analyse } from "../../../analysis/summary.ts";
@@ -27,6 +28,7 @@ export function printVerdict(outcome: RunOutcome, console: Console): void {
   if (recomputed !== summary) console.warn(changedVerdictWarning(summary, recomputed));
   const text = renderSummary(summary, {
     ...terminalFormat(),
+    nextSteps: nextSteps(summary, outcome.folder, process.cwd()),
     report: relative(process.cwd(), reports.html),
   });
   console.result(text.trimEnd(), summary);

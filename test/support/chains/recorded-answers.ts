@@ -114,7 +114,8 @@ async function runStateChecker(spec: RunSpec, readersAt: ReadersAt) {
   const clock = new VirtualClock();
   const { blocks, ledger } = readersAt(clock);
   const { signal } = new AbortController();
-  const worker = { spec, connector: ledger ? { ledger } : {}, clock, startUs: 0, stop: signal, over: signal };
+  const status = async () => ({ faults: [] });
+  const worker = { spec, status, connector: ledger ? { ledger } : {}, clock, startUs: 0, stop: signal, over: signal };
   const recorder = record(worker, spec.state ?? { properties: [], waived: [] }, blocks);
   const work = (async () => {
     await sleepUntil(clock, 18_000_000);

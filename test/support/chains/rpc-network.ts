@@ -89,7 +89,8 @@ export async function checkState(
 ) {
   const stop = new AbortController();
   const over = new AbortController();
-  const worker = { spec, connector, clock: systemClock, stop: stop.signal, over: over.signal };
+  const status = async () => ({ faults: [] });
+  const worker = { spec, status, connector, clock: systemClock, stop: stop.signal, over: over.signal };
   const recorder = record(worker, spec.state ?? { properties: [], waived: [] }, blocks(spec.parameters) as BlockReader);
   try {
     await load();

@@ -1,7 +1,8 @@
 /** Detects that the program in a pod has stopped, as planned or because it cannot start. */
 import { messageOf } from "../../../schema/errors.ts";
 import { withTimeLimit } from "../../../schema/expressions/regex.ts";
-import { lineMatcher, visibleText } from "../../../schema/logs/line-matcher.ts";
+import { ErrorLineFinder } from "../../../schema/logs/error-lines.ts";
+import { lineMatcher } from "../../../schema/logs/line-matcher.ts";
 import type { PlannedUpgrade } from "../../../schema/run/spec.ts";
 import type { LogRequest } from "../kubernetes-objects.ts";
 import { killedExitCode, type Pod } from "../pod.ts";
@@ -15,7 +16,6 @@ const logPollMs = 500;
 /** Consecutive reads of a log overlap by this time, because the node's clock can differ from the conductor's. */
 const logOverlapMs = 5_000;
 const matchLimitMs = 2_000;
-const maxErrorLength = 300;
 
 export const upgradedContainer = ({ program }: PlannedUpgrade, { containers }: Pod): Container | undefined =>
   containers?.find(({ name }) => name === (program.name ?? name));
@@ -43,11 +43,11 @@ export async function describeExit(context: VersionContext, pod: Pod, container:
 /** Returns a clause such as ` after "panic: wrong version"`, or an empty string if the log is empty. */
 export async function lastErrorClause(context: VersionContext, request: LogRequest): Promise<string> {
   try {
-    const lines = (await readLog(context, request)).map((line) => visibleText(line).trim());
-    const [line] = [/^(panic|fatal)\b[^(]/i, /error|\berr\b|\bcrit\b/i, /./].flatMap(
-      (pattern) => lines.findLast((one) => pattern.test(one)) ?? [],
-    );
-    return line === undefined ? "" : ` after "${line.slice(0, maxErrorLength)}"`;
+    const { kubernetes, spec, over } = context;
+    const finder = new ErrorLineFinder();
+    for await (const { at, text } of kubernetes.logLines(spec.pods.namespace, request, over))
+      finder.add(Date.parse(at), text);
+    return finder.line === undefined ? "" : ` after "${finder.line.text}"`;
   } catch (error) {
     return `; its log could not be read (${messageOf(error)})`;
   }

@@ -124,7 +124,9 @@ describe.concurrent("a violation", () => {
 
   test("is not attributed to either member of a two-member network if the only evidence is that their responses differ", async (context) => {
     const { violations } = await check(context, changing(/Balance/, plusOne), { members: 2, isFromStart: true });
-    expect(violations).toMatchObject([{ cause: "members served different balances and nonces" }]);
+    expect(violations).toMatchObject([
+      { cause: expect.stringMatching(/^members served different balances and nonces from height \d+/) },
+    ]);
   });
 });
 

@@ -41,7 +41,9 @@ describe.concurrent("whole answers", () => {
     const defect: Interceptor = async (call, ...rest) =>
       await changing(/Receipt/, inReceipts({ l2Root: call.member === 1 ? "b" : "a" }), [0, 1, 2])(call, ...rest);
     const { violations, chain } = await checkEvm(context, defect, answers);
-    expect(violations).toMatchObject([{ cause: "member-1 served wrong answers" }]);
+    expect(violations).toMatchObject([
+      { cause: expect.stringMatching(/^member-1 served wrong answers (from height|about transaction) /) },
+    ]);
     expect(violations[0]?.text).toMatch(
       /member-1 served b as \[0\]\.l2Root of eth_getBlockReceipts.*member-0 and member-2 served a/,
     );

@@ -99,7 +99,9 @@ describe.concurrent("the state property", () => {
         member === 0 && height >= 12 ? wrongResults(height) : resultsAt(height),
       );
       const { violations, progress } = await check();
-      expect(violations).toMatchObject([{ kind: "different-state", cause: "member-0 served wrong state" }]);
+      expect(violations).toMatchObject([
+        { kind: "different-state", cause: expect.stringMatching(/^member-0 served wrong state from height \d+/) },
+      ]);
       expect(violations[0]?.text).toMatch(/member-1 and member-2 served .*first differ at height 12$/);
       expect(progress).toEqual({ violation: true });
     },
@@ -140,7 +142,9 @@ describe.concurrent("the state property", () => {
     const { check } = await start(context, ({ member }) => "x".repeat(1000) + (member === 2), {
       chain: stateRequest("json.result"),
     });
-    expect((await check()).violations).toMatchObject([{ cause: "member-2 served wrong state" }]);
+    expect((await check()).violations).toMatchObject([
+      { cause: expect.stringMatching(/^member-2 served wrong state from height \d+/) },
+    ]);
   });
 
   test.for([

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { failureAdvice } from "../../../../analysis/report/advice.ts";
+import { conclusion } from "../../../../analysis/report/conclusion.ts";
 import type { PodRecord } from "../../../../schema/network/member-pods.ts";
 import { analyseSimulatedRun, shortRun } from "../../../support/results/analysed-run.ts";
 import { podRecord } from "../../../support/results/conductor-results.ts";
@@ -31,7 +31,7 @@ test("a member crash fails an otherwise passing run, and the summary names the p
       reason: expect.stringContaining("kv-1: container kv ended: Error, exit code 3, and 1 other exit"),
     },
   ]);
-  expect(failureAdvice(summary)).toContain("`kubectl logs kv-1 --previous -n orrery-kv` shows");
+  expect(conclusion(summary)).toBe("the run failed because kv-1 crashed with exit code 3.");
   expect(summary.members?.changes).toMatchObject([{ pod: "kv-1", by: "itself" }, { by: "itself" }]);
 });
 

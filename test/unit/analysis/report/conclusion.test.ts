@@ -130,9 +130,7 @@ describe("the conclusion of a failed run", () => {
   test("does not blame a busy machine for a missed log or PromQL objective", () => {
     const adviceFor = (objective: ObjectiveResult) =>
       failureAdvice({ ...failed, objectives: [late, objective], warnings: [busy] });
-    expect(adviceFor({ ...forks, metric: logMetric("panic") })).toMatch(
-      /^`orrery logs kv\/\S+` prints the members' logs\.$/,
-    );
+    expect(adviceFor({ ...forks, metric: logMetric("panic") })).toBe("");
     expect(adviceFor({ ...forks, kind: "value", metric: "max(errors)" })).toBe("");
   });
 });

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { DivergenceWatch } from "../../../../checkers/state/divergence-watch.ts";
-import type { Endpoint } from "../../../../schema/run/spec.ts";
+import type { Endpoint, FaultEvidence } from "../../../../schema/run/spec.ts";
 
 /** Three members share the blocks up to height 5. The last one has other blocks above it, or none. */
 function network(outcomeOf: (member: number, hash: string) => string, lastHead: number) {
@@ -29,7 +29,7 @@ function network(outcomeOf: (member: number, hash: string) => string, lastHead: 
     for (const atMs of timesMs) await watch.update(atMs);
     return watch.differences;
   };
-  return { state, members, observe };
+  return { state, members, observe, watch };
 }
 
 const lastDiffersFromB = (member: number, hash: string): string => (member === 2 && hash !== "6a" ? "other" : "same");
@@ -58,4 +58,29 @@ test("keeps its finding while the member is down, and withdraws it when the memb
   Object.assign(members[2] ?? {}, { head: 20 });
   state.isSplit = false;
   expect(await observe(14_000)).toEqual([]);
+});
+
+const fault = (fields: object) =>
+  ({ index: 0, actedAtMs: 0, applied: true, members: [], ...fields }) as unknown as FaultEvidence;
+const partition = (healedAtMs: number | null) =>
+  fault({ kind: "partition", links: [{ from: "member-0", to: "member-2" }], healedAtMs });
+const restart = fault({ kind: "kill", members: [{ pod: "member-2", readyAtMs: 5_000 }] });
+
+test.each<[string, FaultEvidence[], number, boolean]>([
+  ["without faults", [], 10_000, true],
+  ["during a partition", [partition(null)], 100_000, false],
+  ["soon after a partition", [partition(5_000)], 30_000, false],
+  ["long after a partition", [partition(5_000)], 70_000, true],
+  ["soon after a restart", [restart], 10_000, false],
+  ["long after a restart", [restart], 30_000, true],
+])("decides whether the refusal of a block is permanent %s", async (_, faults, nowMs, expected) => {
+  const { observe, watch } = network(lastDiffersFromB, 5);
+  await observe(0, 10_000);
+  expect(watch.isPermanent(nowMs, faults, 60_000)).toBe(expected);
+});
+
+test("a member that is only behind is no permanent split", async () => {
+  const { observe, watch } = network(() => "same", 5);
+  await observe(0, 100_000);
+  expect(watch.isPermanent(100_000, [], 60_000)).toBe(false);
 });

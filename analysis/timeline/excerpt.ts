@@ -1,0 +1,53 @@
+/** The part of the timeline that the reports of a run show if it did not pass. */
+import type { Summary } from "../../schema/results/summary.ts";
+import { type Anchor, anchorsOf, defaultWindowMs, measureStartOf } from "./anchors.ts";
+import { entriesOf, readTimeline, rowsOf, type Timeline, type TimelineEntry, type TimelineRow } from "./timeline.ts";
+
+export interface Excerpt extends Timeline {
+  readonly anchor: Anchor;
+  readonly measureFromMs: number;
+  /** The pods that the first damage names. */
+  readonly suspects: readonly string[];
+}
+
+/** The size of an excerpt. The numbers of lines and events apply to each side of the anchor. */
+export interface ExcerptLimits {
+  readonly containers: number;
+  readonly linesOfSuspect: number;
+  readonly linesOfOther: number;
+  readonly events: number;
+  readonly lineLength: number;
+}
+
+/** Returns null, without reading a file, for a run that passed or never started. */
+export async function readExcerpt(folder: string, summary: Summary): Promise<Excerpt | null> {
+  const [anchor] = summary.verdict === "pass" ? [] : anchorsOf(summary);
+  if (anchor === undefined) return null;
+  const measureFromMs = measureStartOf(summary);
+  const atMs = measureFromMs + anchor.atMs;
+  const period = { fromMs: atMs - defaultWindowMs, toMs: atMs + defaultWindowMs };
+  const words = summary.damage?.[0]?.text.split(/[^\w-]+/) ?? [];
+  const named = (summary.members?.pods ?? []).map(({ pod }) => pod).filter((pod) => words.includes(pod));
+  const suspects = anchor.pod === undefined ? named : [anchor.pod];
+  return { ...(await readTimeline(folder, summary, measureFromMs, period)), anchor, measureFromMs, suspects };
+}
+
+/** Selects the entries next to the anchor. Each container has its own limit, so a verbose one hides no other. */
+export function excerptRows(excerpt: Excerpt, limits: ExcerptLimits): TimelineRow[] {
+  const { anchor, measureFromMs, suspects } = excerpt;
+  // The anchor's time is rounded, and a whole stack dump can have the time of its panic line.
+  const splitMs = measureFromMs + anchor.atMs - 1;
+  const nearest = <Entry extends TimelineEntry>(entries: readonly Entry[], count: number): Entry[] => {
+    const split = entries.findLastIndex(({ atMs }) => atMs < splitMs) + 1;
+    return entries.slice(Math.max(0, split - count), split + count);
+  };
+  const lines = [...Map.groupBy(excerpt.lines ?? [], ({ pod, container }) => `${pod}/${container}`).values()]
+    .map((own) => ({ own, isSuspect: suspects.length === 0 || suspects.includes(own[0]?.pod ?? "") }))
+    .sort((one, other) => Number(other.isSuspect) - Number(one.isSuspect))
+    .slice(0, limits.containers)
+    .flatMap(({ own, isSuspect }) => nearest(own, isSuspect ? limits.linesOfSuspect : limits.linesOfOther));
+  const entries = entriesOf({ lines, events: nearest(excerpt.events, limits.events) });
+  return rowsOf(entries, measureFromMs).map((row) =>
+    row.text.length > limits.lineLength ? { ...row, text: `${row.text.slice(0, limits.lineLength)}…` } : row,
+  );
+}
