@@ -133,7 +133,8 @@ function clusterRunner(loaded: LoadedExperiment, options: JobOptions, session: S
       }
       owned = ready;
       const results = resolve(options.results);
-      const outcome = await executeRun({ loaded, ...ready, run: newRunId(new Date()), results, ...session });
+      const run = newRunId(new Date());
+      const outcome = await executeRun({ loaded, ...ready, run, results, isDestroyedAfter: () => true, ...session });
       // Standard output is reserved for the verdict of the job.
       printVerdict(outcome, { ...console, result: console.info });
       return { summary: outcome.summary, record: toLoadedRun(outcome.analysis).record };

@@ -39,7 +39,7 @@ export async function ensureIngress(
     signal?.throwIfAborted();
     throw new EnvironmentError(
       `The ingress controller did not become ready: ${messageOf(error)}.`,
-      `For details: kubectl --namespace ${name} describe pods`,
+      `For details: orrery pods --namespace ${name}`,
       { cause: error },
     );
   });

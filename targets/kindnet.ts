@@ -35,7 +35,7 @@ export async function removeKindnetLimits(config: KubeConfig, { progress, signal
       if (performance.now() > endMs) {
         throw new EnvironmentError(
           `The network plugin kindnet did not restart on every node within ${rolloutLimitMs / 1000} s.`,
-          `For details: kubectl --namespace ${namespace} describe daemonset ${name}`,
+          `For details: orrery pods --namespace ${namespace}`,
         );
       }
       await delay(500, undefined, { signal });

@@ -284,16 +284,16 @@ export const suites = {
     setup: ["cluster"],
     covers: ["workloads/core/uncaught-exceptions.ts", "cli/studies/fault-search.ts"],
   },
-  /** `orrery check` on a network with a known bug, and on its fixed side. */
+  /** `orrery check` on a network with a known bug, and on its fixed side, and the commands for a working tree. */
   "report-card": {
     level: "all",
-    include: e2e("report-card"),
+    include: e2e("report-card", "working-tree"),
     setup: ["cluster"],
     covers: [
       "schema/study/*scenario*",
       "analysis/study/{report-card,scenario}*",
       "cli/studies",
-      "cli/commands/check.ts",
+      "cli/commands/{bisect,check,exec,open,pods}.ts",
     ],
   },
   /** The `evm` preset on geth: nonces under faults, and a member that serves wrong state. */

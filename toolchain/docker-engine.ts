@@ -46,7 +46,13 @@ export async function docker(args: readonly string[], options: ExecOptions): Pro
 
 /** Returns true if the Docker engine has the image. */
 export async function hasImage(reference: string, options: ExecOptions = {}): Promise<boolean> {
-  return (await docker(["image", "inspect", "--format", "{{.Id}}", reference], options)).code === 0;
+  return (await imageId(reference, options)) !== undefined;
+}
+
+/** Returns the ID of an image, which identifies its content, or undefined if the Docker engine does not have it. */
+export async function imageId(reference: string, options: ExecOptions = {}): Promise<string | undefined> {
+  const { code, stdout } = await docker(["image", "inspect", "--format", "{{.Id}}", reference], options);
+  return code === 0 ? stdout.trim() : undefined;
 }
 
 /**

@@ -13,21 +13,19 @@ export const reasons = {
   workers: {
     title: "Did every worker take part from start to end?",
     makeRoom: "Free enough cluster capacity for all workers, or lower workload.workers.",
-    again:
-      "Inspect the worker with `kubectl get pods` and `kubectl logs` in the namespace `orrery-<experiment>`, then run again.",
+    again: "Find the worker with `orrery pods`, read its log with `orrery pods <pod>`, then run again.",
   },
   members: {
     title: "Was the network free of outside changes?",
     alone: "Deploy nothing, delete no pods and drain no nodes while the experiment runs; then run again.",
-    node: "Repair the node (`kubectl describe node`) or cordon it, then run again.",
+    node: "Repair the node or cordon it, then run again.",
     schedule:
       "Uncordon the node, free capacity on it, or tolerate its taint in placement.tolerations. A member with a local volume can only return to the same node.",
     spread:
       "Add nodes, or admit more of them with placement.tolerations or network.nodeSelectorTerms; then destroy and deploy the network again.",
-    nodeWatch:
-      "Check that your credentials can list nodes (`kubectl get nodes`), and that the API server is reachable.",
+    nodeWatch: "Check that your credentials can list nodes, and that the API server is reachable.",
     again: "Run again once the cluster is healthy.",
-    watch: "Read the conductor's log (`kubectl logs deployment/conductor`), then run again.",
+    watch: "Read the conductor's log (`orrery pods conductor`), then run again.",
   },
   faults: {
     title: "Did every planned fault really happen?",

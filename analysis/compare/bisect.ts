@@ -23,7 +23,7 @@ export interface BisectStep {
   readonly comparison: Comparison;
 }
 
-export interface BisectResult {
+export interface BisectResult<Step = BisectStep> {
   /**
    * `found`: the first bad version is known. `narrowed`: it is one of several versions that could not be classified.
    * `none`: the bad version is no worse than the good one. `inconclusive`: the comparison of the bad version with the
@@ -32,16 +32,14 @@ export interface BisectResult {
   readonly outcome: "found" | "narrowed" | "none" | "inconclusive";
   /** The candidates for the first bad version, in order. It has one entry for `found` and is empty for `none`. */
   readonly among: readonly string[];
-  readonly steps: readonly BisectStep[];
+  readonly steps: readonly Step[];
 }
 
 /** The maximum number of comparisons per version: the initial one, and two more with additional runs. */
 const maxComparisonsPerVersion = 3;
 
 /**
- * Uses binary search to find the first version that is worse than the first in the list. The last version is compared
- * first, because there is nothing to find if it is no worse. An inconclusive version is skipped in favor of its nearest
- * neighbor.
+ * Finds the first version whose metrics are worse than those of the first in the list.
  *
  * @param versions At least two versions in order, the good one first and the bad one last
  */
@@ -58,12 +56,22 @@ export async function bisect(
     options.onStep?.(step);
     return step.outcome;
   };
+  return { ...(await searchVersions(versions, outcomeOf)), steps };
+}
+
+/**
+ * Uses binary search to find the first version with a regression. The last version is judged first, because there is
+ * nothing to find if it passes. A version without a clear outcome is skipped in favor of its nearest neighbor.
+ */
+export async function searchVersions(
+  versions: readonly string[],
+  outcomeOf: (version: string) => Promise<Comparison["outcome"]>,
+): Promise<Omit<BisectResult, "steps">> {
   const last = await outcomeOf(versions.at(-1) ?? "");
   if (last !== "regression") {
     return {
       outcome: last === "pass" ? "none" : "inconclusive",
       among: last === "pass" ? [] : versions.slice(1),
-      steps,
     };
   }
   let good = 0;
@@ -80,7 +88,7 @@ export async function bisect(
     }
   }
   const among = versions.slice(good + 1, bad + 1);
-  return { outcome: among.length === 1 ? "found" : "narrowed", among, steps };
+  return { outcome: among.length === 1 ? "found" : "narrowed", among };
 }
 
 /** Returns the index closest to the midpoint of `good` and `bad`, skipping inconclusive versions. */

@@ -19,6 +19,9 @@ import type { Analysis } from "../summary.ts";
 /** These checks invalidate individual faults, not the entire run. */
 const faultChecks = ["faults", "links"];
 
+export const isValidApartFromFaults = ({ reasons }: Summary): boolean =>
+  reasons.every(({ check }) => faultChecks.includes(check));
+
 /** Derives the findings of a run from the results that decided its verdict, and lists what its faults did. */
 export function runFindingsOf({ summary, completeRun }: Pick<Analysis, "summary" | "completeRun">): RunFindings {
   if (completeRun === null || findUnusableVersion(completeRun) !== undefined)
@@ -34,7 +37,7 @@ export function runFindingsOf({ summary, completeRun }: Pick<Analysis, "summary"
   // A missed objective that is not a finding, such as a crash on a busy machine, does not show that the network
   // survived either.
   const isUnexplained = broken.length === 0 && summary.objectives.some(({ met }) => !met);
-  const isValid = summary.reasons.every(({ check }) => faultChecks.includes(check));
+  const isValid = isValidApartFromFaults(summary);
   const notChecked = summary.properties?.filter(({ state }) => state === "not-checked").map(({ name }) => name) ?? [];
   return {
     conclusive: isComplete && isValid && !isUnexplained && summary.properties?.every(isDecided) === true,

@@ -1,5 +1,6 @@
 import { allCheckers } from "../../schema/checkers/registry.ts";
 import type { PercentileName } from "../../schema/objectives/metric-names.ts";
+import type { ProjectCommit } from "../../schema/results/environment.ts";
 import type { Summary, Verdict } from "../../schema/results/summary.ts";
 import { disruptionTerm, type ObservedLeaders } from "./fault-text.ts";
 import { finalityText, formatMetric, formatMs, formatRate, formatRatio, hasFinality } from "./format.ts";
@@ -12,10 +13,15 @@ export const verdictLabels: Readonly<Record<Verdict, { readonly sign: string; re
 };
 
 /** Returns one line with the experiment, system, target, start time and run ID. */
-export function runOriginText({ experiment, system, target, started, run }: Summary): string {
+export function runOriginText({ experiment, system, target, started, run, environment }: Summary): string {
   const when = started === null ? "never started" : `${started.slice(0, 16).replace("T", " ")} UTC`;
-  return `${experiment} · ${system} on ${target} · ${when} · run ${run}`;
+  const commit = environment?.commit === undefined ? "" : ` · commit ${commitText(environment.commit)}`;
+  return `${experiment} · ${system} on ${target} · ${when} · run ${run}${commit}`;
 }
+
+/** Abbreviates a commit as `git describe --always --dirty` does. */
+export const commitText = ({ id, hasChanges }: ProjectCommit): string =>
+  `${id.slice(0, 8)}${hasChanges ? "-dirty" : ""}`;
 
 /** A headline number at the top of a report. */
 export interface KeyFigure {

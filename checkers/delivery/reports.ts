@@ -203,7 +203,7 @@ export class PeerReports {
       if (report === undefined) return missingReportProblem(pod);
       if (report.restarted && !this.#faults.some((fault) => restartsPeer(fault, ordinal))) {
         return {
-          problem: `${pod} restarted unexpectedly during the run; \`kubectl describe pod ${pod}\` has the reason`,
+          problem: `${pod} restarted unexpectedly during the run; \`orrery pods ${pod}\` has the reason`,
         };
       }
     }

@@ -173,15 +173,20 @@ async function waitForDeletion(
   signal: AbortSignal,
 ): Promise<void> {
   const uids = new Set(namespaces.map(({ metadata }) => metadata?.uid));
+  let remaining: readonly V1Namespace[] = namespaces;
   for (const deadline = Date.now() + deletionTimeoutMs; Date.now() < deadline; ) {
     const { items } = await coreApi(config).listNamespace();
-    if (!items.some(({ metadata }) => uids.has(metadata?.uid))) return;
+    remaining = items.filter(({ metadata }) => uids.has(metadata?.uid));
+    if (remaining.length === 0) return;
     await delay(1_000, undefined, { signal });
   }
-  const names = namespaces.map(({ metadata }) => metadata?.name).join(", ");
+  const names = remaining.map(({ metadata }) => metadata?.name).join(", ");
+  const obstacles = remaining
+    .flatMap(({ status }) => status?.conditions ?? [])
+    .flatMap(({ status, message }) => (status === "True" ? `${message}. ` : []));
   throw new RunFailure(
     `Kubernetes has not deleted ${names} in ${deletionTimeoutMs / 60_000} minutes. ` +
-      "`kubectl describe namespace` shows what blocks the deletion.",
+      `${obstacles.join("")}Run the command again later.`,
   );
 }
 

@@ -2,29 +2,34 @@ import { readFile } from "node:fs/promises";
 import { resolve } from "node:path";
 import { Option } from "commander";
 import { type BisectResult, type BisectStep, bisect } from "../../analysis/compare/bisect.ts";
+import {
+  bisectFailure,
+  type FailureStep,
+  InvalidBisection,
+  type VersionVerdict,
+} from "../../analysis/compare/bisect-failure.ts";
 import { parseThreshold } from "../../analysis/compare/metric-thresholds.ts";
 import { readRunRecord } from "../../analysis/compare/runs.ts";
-import { fileInputError } from "../../schema/errors.ts";
+import { conclusion } from "../../analysis/report/conclusion.ts";
+import { plural } from "../../analysis/report/format.ts";
+import { fileInputError, RunFailure } from "../../schema/errors.ts";
 import { exitCodes } from "../../schema/exit-codes.ts";
-import { type LoadedExperiment, loadExperiment } from "../../schema/load.ts";
+import { visibleText } from "../../schema/logs/line-matcher.ts";
 import type { RunRecord } from "../../schema/results/comparison.ts";
 import { readExperiment } from "../read-experiment.ts";
-import { newRunId } from "../stages/request.ts";
-import { executeRun } from "../stages/run.ts";
-import { StackRuns } from "../studies/stack-runs.ts";
+import { openVersionRuns, type VersionOptions, type VersionRuns } from "../studies/version-runs.ts";
 import { parseListOption, parsePositiveInteger } from "../terminal/options.ts";
-import { openSession, type ResultsOptions, type Session, setOption, targetCommand } from "../terminal/session.ts";
+import { openSession, type Session, setOption, targetCommand } from "../terminal/session.ts";
 
-interface BisectCommandOptions extends ResultsOptions {
+interface BisectCommandOptions extends VersionOptions {
   readonly good: string;
   readonly bad: string;
   readonly candidates?: string;
-  readonly runs: number;
+  readonly runs?: number;
   readonly maxRuns: number;
   readonly mostRuns?: number;
   readonly metric?: readonly string[];
   readonly threshold?: readonly string[];
-  readonly destroy?: boolean;
 }
 
 const bisectExitCodes: Readonly<Record<BisectResult["outcome"], number>> = {
@@ -34,17 +39,26 @@ const bisectExitCodes: Readonly<Record<BisectResult["outcome"], number>> = {
   inconclusive: exitCodes.inconclusive,
 };
 
-/** Too many runs were invalid to compare anything. */
-class InvalidRuns extends Error {}
-
-/** `orrery bisect <experiment>`: finds the first image version that regressed. */
+/** `orrery bisect <experiment>`: finds the first image version that regressed or fails. */
 export const command = targetCommand()
   .argument("<experiment>", "experiment file; each version replaces its network.image")
   .option(...setOption)
   .requiredOption("--good <image>", "known good version")
   .requiredOption("--bad <image>", "later version that may have regressed")
   .option("--candidates <list>", "versions in between, oldest first: comma-separated, or a file with one per line")
-  .option("--runs <count>", "initial number of runs per version", parsePositiveInteger, 6)
+  .addOption(
+    new Option("--fails", "find the first version whose run fails, instead of comparing metrics").conflicts([
+      "maxRuns",
+      "mostRuns",
+      "metric",
+      "threshold",
+    ]),
+  )
+  .option(
+    "--runs <count>",
+    "initial number of runs per version (default: 6); with --fails, the passes of a good version (default: 1)",
+    parsePositiveInteger,
+  )
   .option("--max-runs <count>", "maximum number of runs per version", parsePositiveInteger, 20)
   .addOption(new Option("--most-runs <count>", "former name of --max-runs").argParser(parsePositiveInteger).hideHelp())
   .option("--metric <name>", "compare only these metrics; fewer metrics need fewer runs", parseListOption)
@@ -54,64 +68,78 @@ export const command = targetCommand()
     parseListOption,
   )
   .option("-o, --results <folder>", "results folder", "results")
-  .option("--destroy", "destroy the stack afterwards, unless it was already deployed")
+  .option("--destroy", "also destroy the network of the last version")
   .action(async (file: string, options: BisectCommandOptions) => {
     const session = openSession(options);
     const versions = await versionsOf(options);
     const thresholds = (options.threshold ?? []).map(parseThreshold);
     const loaded = await readExperiment([file], session, { ...(options.set && { set: options.set }) });
-    const stack = new StackRuns(loaded, options, resolve(options.results), session);
+    const stack = await openVersionRuns(loaded, versions, options, session);
+    const runs = options.runs ?? (options.fails === true ? 1 : 6);
     try {
-      const result = await bisect(versions, (version, count) => runVersion(loaded, version, count, stack, session), {
-        runs: options.runs,
-        maxRuns: Math.max(options.runs, options.mostRuns ?? options.maxRuns),
-        thresholds,
-        ...(options.metric === undefined ? {} : { metrics: options.metric }),
-        onStep: (step) => session.console.info(stepText(step)),
-      });
-      session.console.result(resultText(result, options), result);
+      const result =
+        options.fails === true
+          ? await bisectFailure(versions, (version) => verdictOf(version, stack, session), {
+              runs,
+              onStep: (step) => session.console.info(failureStepText(step)),
+            })
+          : await bisect(versions, (version, count) => runVersion(version, count, stack, session), {
+              runs,
+              maxRuns: Math.max(runs, options.mostRuns ?? options.maxRuns),
+              thresholds,
+              ...(options.metric === undefined ? {} : { metrics: options.metric }),
+              onStep: (step) => session.console.info(stepText(step)),
+            });
+      session.console.result((options.fails === true ? failureText : regressionText)(result, options), result);
       process.exitCode = bisectExitCodes[result.outcome];
     } catch (error) {
-      if (!(error instanceof InvalidRuns)) {
-        throw error;
-      }
+      if (!(error instanceof InvalidBisection)) throw error;
       session.console.result(error.message, { outcome: "invalid", reason: error.message });
       process.exitCode = exitCodes.invalid;
     } finally {
-      await stack.close(options.destroy === true && !session.signals.command.aborted);
+      await stack.finish();
       session.console.settle();
     }
   });
 
+/** Runs a version once. A version that does not start may have another defect, so it counts as invalid. */
+async function verdictOf(version: string, stack: VersionRuns, { console, signals }: Session): Promise<VersionVerdict> {
+  console.info(`${version}: starting a run on a new network`);
+  try {
+    const { summary } = await stack.run(version);
+    return { run: `${summary.experiment}/${summary.run}`, verdict: summary.verdict, reason: conclusion(summary) };
+  } catch (error) {
+    if (!(error instanceof RunFailure) || signals.command.aborted) throw error;
+    return { run: null, verdict: "invalid", reason: error.message };
+  }
+}
+
 /**
  * Runs the experiment with the given image version until `count` runs are valid.
  *
- * @throws InvalidRuns if `count` runs are invalid first
+ * @throws InvalidBisection if `count` runs are invalid first
  */
 async function runVersion(
-  { files, changes }: LoadedExperiment,
   version: string,
   count: number,
-  stack: StackRuns,
-  { console, signals }: Session,
+  stack: VersionRuns,
+  { console }: Session,
 ): Promise<RunRecord[]> {
-  const loaded = await loadExperiment(files, { ...changes, "network.image": version });
   const runs: RunRecord[] = [];
   const invalid: string[] = [];
   while (runs.length < count) {
-    signals.command.throwIfAborted();
-    const run = newRunId(new Date());
-    console.info(`${version}: run ${runs.length + 1} of ${count}, ${run}`);
-    const { folder } = await executeRun(await stack.prepareRun(loaded, run));
+    console.info(`${version}: run ${runs.length + 1} of ${count}`);
+    const { folder, summary } = await stack.run(version);
     const { record, against } = await readRunRecord(folder);
     if (against.length === 0) {
       runs.push(record);
+      console.info(`  ${summary.run} ${summary.verdict}`);
     } else {
-      invalid.push(`${run} (${against.join(", ")})`);
-      console.warn(`run ${run} is invalid: ${against.join(", ")}`);
+      invalid.push(`${summary.run} (${against.join(", ")})`);
+      console.warn(`run ${summary.run} is invalid: ${against.join(", ")}`);
     }
     if (invalid.length >= count) {
-      throw new InvalidRuns(`${version}: too many invalid runs to compare: ${invalid.join(", ")}`);
+      throw new InvalidBisection(`${version}: too many invalid runs to compare: ${invalid.join(", ")}`);
     }
   }
   return runs;
@@ -151,14 +179,38 @@ async function readList(file: string): Promise<string> {
   });
 }
 
-const outcomeLabels = { pass: "good", regression: "bad", inconclusive: "unclear", invalid: "invalid" } as const;
+const outcomeLabels = {
+  pass: "good",
+  fail: "bad",
+  regression: "bad",
+  inconclusive: "unclear",
+  invalid: "invalid",
+} as const;
 
 function stepText({ version, outcome, runs, comparison }: BisectStep): string {
   const worse = comparison.metrics.filter(({ finding }) => finding === "worse").map(({ metric }) => metric);
   return `${version}: ${outcomeLabels[outcome]} after ${runs} runs${worse.length === 0 ? "" : ` (${worse.join(", ")})`}`;
 }
 
-function resultText({ outcome, among }: BisectResult, { good, bad }: BisectCommandOptions): string {
+function failureStepText({ version, outcome, runs, verdicts }: FailureStep): string {
+  const lines = verdicts.map(({ run, verdict, reason }) => `  ${run ?? "a run without results"} ${verdict}: ${reason}`);
+  return visibleText([`${version}: ${outcomeLabels[outcome]} after ${plural(runs, "run")}`, ...lines].join("\n"), "\n");
+}
+
+function failureText({ outcome, among }: BisectResult<unknown>, { bad }: BisectCommandOptions): string {
+  switch (outcome) {
+    case "found":
+      return `${among[0]} is the first version that fails`;
+    case "narrowed":
+      return `the first version that fails is one of ${among.join(", ")}; all but the last had too many invalid runs`;
+    case "none":
+      return `${bad} passes: no failure found; raise --runs if the failure is rare`;
+    case "inconclusive":
+      return `${bad} had too many invalid runs to show that it fails`;
+  }
+}
+
+function regressionText({ outcome, among }: BisectResult<unknown>, { good, bad }: BisectCommandOptions): string {
   switch (outcome) {
     case "found":
       return `${among[0]} is the first bad version`;

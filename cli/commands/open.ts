@@ -1,30 +1,30 @@
 import { once } from "node:events";
 import { resolve } from "node:path";
 import type { KubeConfig } from "@kubernetes/client-node";
-import { Argument } from "commander";
+import { InvalidArgumentError } from "commander";
 import { findRun } from "../../analysis/results/run-folders.ts";
-import { instanceLabel, nameLabel } from "../../components/kubernetes/labels.ts";
+import { instanceLabel, nameLabel, orreryLabelSelector } from "../../components/kubernetes/labels.ts";
 import { ports } from "../../components/observability/names.ts";
 import { EnvironmentError, fileInputError } from "../../schema/errors.ts";
 import { systems } from "../../schema/systems/index.ts";
 import type { Page } from "../../schema/systems/system.ts";
-import { coreApi, kubeConfigOf } from "../../targets/kube-client.ts";
-import { runningCluster } from "../../targets/registry.ts";
+import { coreApi } from "../../targets/kube-client.ts";
+import { connectToExperiment, listDeployedPods, podAddress, selectPod, selectPort } from "../cluster/deployed-pods.ts";
 import { forwardPort, type PodPort } from "../cluster/forward.ts";
 import { ingressAddress } from "../cluster/ingress-address.ts";
-import { readyPodsOf } from "../cluster/pods.ts";
-import { findExperiment } from "../pulumi/find-stack.ts";
-import { chooseTarget } from "../stages/prepare/target.ts";
+import { isReady, readyPodsOf } from "../cluster/pods.ts";
 import { openInBrowser } from "../terminal/browser.ts";
 import {
   deployedArgumentHelp,
   deployedCommand,
+  experimentOption,
   openSession,
   type ResultsOptions,
   type Session,
 } from "../terminal/session.ts";
 
 interface OpenOptions extends ResultsOptions {
+  readonly experiment?: string;
   readonly port: string;
   readonly browser: boolean;
 }
@@ -37,21 +37,46 @@ const networkPages = Object.values(systems).flatMap(({ pages }) =>
 );
 /** All web pages by name, each with the experiment setting that enables it. */
 const pages = new Map([...observabilityPages, ...networkPages].map((page) => [page.name, page]));
+const choices = `${[...pages.keys(), "report"].join(", ")}, or <member>:<port> with a port's name or number`;
 
-/** `orrery open <page> [experiment]`: opens a network's web page, an observability dashboard or a run's report. */
+function parsePage(text: string): string {
+  if (pages.has(text) || text === "report" || /^[^:]+:[^:]+$/.test(text)) return text;
+  throw new InvalidArgumentError(`Allowed choices are ${choices}.`);
+}
+
+/** `orrery open <page> [experiment]`: opens a web page, a dashboard or a run's report, or forwards a member's port. */
 export const command = deployedCommand()
-  .addArgument(new Argument("<page>", "page to open").choices([...pages.keys(), "report"]))
+  .argument("<page>", choices, parsePage)
   .argument("[experiment]", `${deployedArgumentHelp}; required if several are deployed. For report: experiment/run-id`)
+  .option(experimentOption[0], "the same as the argument")
   .option("-o, --results <folder>", "results folder, for `open report`", "results")
   .option("-p, --port <number>", "local port to listen on; 0 picks a free port", "0")
   .option("--no-browser", "print the URL without opening a browser")
-  .action(async (name: string, experiment: string | undefined, options: OpenOptions) => {
+  .action(async (name: string, argument: string | undefined, options: OpenOptions) => {
     const session = openSession(options);
+    const experiment = argument ?? options.experiment;
     const page = pages.get(name);
-    await (page === undefined
-      ? openReport(experiment, options, session)
-      : openPage(page, experiment, options, session));
+    if (page !== undefined) await openPage(page, experiment, options, session);
+    else if (name === "report") await openReport(experiment, options, session);
+    else await openMemberPort(name, experiment, options, session);
   });
+
+/** Forwards `<member>:<port>`. It opens no browser, because most ports serve no page. */
+async function openMemberPort(
+  address: string,
+  experiment: string | undefined,
+  options: OpenOptions,
+  session: Session,
+): Promise<void> {
+  const [member = "", port = ""] = address.split(":");
+  const { config, pods } = await listDeployedPods({ ...options, experiment });
+  const pod = selectPod(pods, member);
+  const target = { ...podAddress(pod), port: selectPort(pod, port) };
+  if (!isReady(pod)) session.console.warn(`${target.pod} is not ready, so connections may fail`);
+  await forwardUntilInterrupted(config, target, options, session, (url) =>
+    session.console.result(url, { url, ...target }),
+  );
+}
 
 async function openReport(run: string | undefined, options: OpenOptions, { console }: Session): Promise<void> {
   if (run === undefined) {
@@ -70,13 +95,11 @@ async function openReport(run: string | undefined, options: OpenOptions, { conso
 async function openPage(
   page: Page,
   argument: string | undefined,
-  given: OpenOptions,
-  { console, signals }: Session,
+  options: OpenOptions,
+  session: Session,
 ): Promise<void> {
-  const { name: experiment, options } =
-    argument === undefined ? { name: undefined, options: given } : await findExperiment(argument, given);
-  const { name: target, settings } = await chooseTarget(options);
-  const config = kubeConfigOf(await runningCluster(target, settings));
+  const { console } = session;
+  const { config, experiment } = await connectToExperiment(argument, options);
   const namespace = await findPageNamespace(config, page, experiment);
   const served = await ingressAddress(config, namespace, page.name);
   if (served !== undefined) {
@@ -85,13 +108,25 @@ async function openPage(
     return;
   }
   const pod = await readyPod(config, page, namespace);
+  await forwardUntilInterrupted(config, pod, options, session, async (url) => {
+    const address = page.name === "jaeger" ? await jaegerAddress(url, console) : url;
+    console.result(address, { url: address, namespace });
+    if (options.browser && console.terminal) openInBrowser(address, console);
+  });
+}
+
+async function forwardUntilInterrupted(
+  config: KubeConfig,
+  pod: PodPort,
+  options: OpenOptions,
+  { console, signals }: Session,
+  onListening: (url: string) => void | Promise<void>,
+): Promise<void> {
   const forwarding = await forwardPort(config, pod, portOf(options), (reason) =>
     console.warn(`lost a connection to ${pod.pod}: ${reason}`),
   );
   try {
-    const address = page.name === "jaeger" ? await jaegerAddress(forwarding.url, console) : forwarding.url;
-    console.result(address, { url: address, namespace });
-    if (options.browser && console.terminal) openInBrowser(address, console);
+    await onListening(forwarding.url);
     console.info("press Ctrl-C to stop");
     if (!signals.command.aborted) await once(signals.command, "abort");
   } finally {
@@ -105,7 +140,7 @@ async function readyPod(config: KubeConfig, { name, port }: Page, namespace: str
   if (pod !== undefined) return { namespace, pod, port };
   throw new EnvironmentError(
     `No pod of the ${name} in ${namespace} is ready.`,
-    `Look at \`kubectl describe pods -n ${namespace} -l ${nameLabel}=${name}\`.`,
+    `\`orrery pods --namespace ${namespace}\` shows why.`,
   );
 }
 
@@ -116,7 +151,7 @@ async function readyPod(config: KubeConfig, { name, port }: Page, namespace: str
  */
 async function findPageNamespace(config: KubeConfig, { name, setting }: Page, experiment?: string): Promise<string> {
   const ofExperiment = experiment === undefined ? "" : `,${instanceLabel}=${experiment}`;
-  const labelSelector = `app.kubernetes.io/part-of=orrery,${nameLabel}=${name}${ofExperiment}`;
+  const labelSelector = `${orreryLabelSelector},${nameLabel}=${name}${ofExperiment}`;
   const { items } = await coreApi(config).listServiceForAllNamespaces({ labelSelector });
   const [only] = items;
   if (items.length === 1 && only?.metadata?.namespace !== undefined) return only.metadata.namespace;

@@ -6,6 +6,7 @@ import { deploymentCommand, openSession } from "../terminal/session.ts";
 export const command = deploymentCommand()
   .option("-o, --results <folder>", "results folder", "results")
   .option("--destroy", "destroy the network after the run, whatever the verdict, unless it existed before the run")
+  .option("--fresh", "start with empty volumes: first destroy the deployed network and all its data")
   .option("--ui", "watch the run in the web UI")
   .action(async (files: string[], options: RunOnceOptions) => {
     const session = openSession(options);

@@ -301,7 +301,7 @@ export class ExperimentStack {
       if (Date.now() > deadline) {
         throw new RunFailure(
           `Kubernetes has been deleting ${names} of stack ${this.name} for ${deletionTimeoutMs / 60_000} minutes. ` +
-            "`kubectl describe` shows which finalizers hold them; run the command again once they are gone.",
+            `\`orrery pods -e ${this.name}\` shows the pods that remain; run the command again once they are gone.`,
         );
       }
       this.#console.live(`waiting until Kubernetes has deleted ${names}`);

@@ -24,7 +24,7 @@ export interface RunRequest extends Session, Omit<ReadyStack, "wasDeployed"> {
   readonly results: string;
   /** The run's journal, if the caller has already opened it. */
   readonly journal?: RunJournal;
-  /** Returns true if the network is destroyed after a run with this result, so that diagnostics may harm it. */
+  /** Returns true if the network is certain to be destroyed after a run with this result, so that diagnostics may harm it. */
   readonly isDestroyedAfter?: (summary: Summary) => boolean;
 }
 

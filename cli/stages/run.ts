@@ -10,10 +10,12 @@ import { exitCodes } from "../../schema/exit-codes.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
 import type { NodeObservations } from "../../schema/results/node-incidents.ts";
 import type { RunStatus } from "../../schema/run/conductor-api.ts";
+import { requireImages } from "../../targets/images.ts";
 import { coreApi, kubeConfigOf } from "../../targets/kube-client.ts";
 import { fileError, requireWritable } from "../../toolchain/file-errors.ts";
 import { retryClusterRequest } from "../cluster/retry.ts";
 import { openJournal } from "../journal/journal.ts";
+import { saveProjectCommit } from "../journal/project-commit.ts";
 import { recordPods } from "../journal/record-pods.ts";
 import { unmarkUncollected } from "../journal/uncollected.ts";
 import { requireWritableProject } from "../pulumi/project.ts";
@@ -22,20 +24,25 @@ import type { DeploymentOptions, Session } from "../terminal/session.ts";
 import { serveRunPage } from "../ui/serve-run.ts";
 import { requirePreflight, requireSupportedFaults } from "./check/preflight.ts";
 import { requireFreeNamespace, requireSupportedChange } from "./check/stack-checks.ts";
-import { destroyAfterRuns } from "./clean-up/clean-up.ts";
+import { destroyAfterRuns, keptStackText } from "./clean-up/clean-up.ts";
 import { collect } from "./collect/collect.ts";
 import { deploy } from "./deploy/deploy.ts";
 import type { RunOutcome } from "./judge/judge.ts";
 import type { ConductorClient } from "./load/conductor-client.ts";
 import { hasResults } from "./load/failed-run.ts";
 import { conductorFor, superviseLoad, waitForCompletion } from "./load/load.ts";
-import { describeData, planFor, planOnCluster } from "./plan/plan.ts";
+import { describeData, planFor, planFromScratch, planOnCluster } from "./plan/plan.ts";
 import { findCluster } from "./prepare/find-cluster.ts";
 import { attachToCluster, programConfig } from "./prepare/stack.ts";
 import { startClusterAndBuildImages } from "./prepare/target.ts";
 import { newRunId, type ReadyStack, type RunRequest, retryOptions, warnWhereResultsAre } from "./request.ts";
 
-export interface RunOnceOptions extends DeploymentOptions {
+interface SetUpOptions extends DeploymentOptions {
+  /** Destroys the deployed network and its data once all checks have passed. */
+  readonly fresh?: boolean;
+}
+
+export interface RunOnceOptions extends SetUpOptions {
   /** Results folder. */
   readonly results: string;
   /** Destroys the stack after the verdict, unless it was already deployed. */
@@ -82,14 +89,7 @@ export async function runOnce(
       printMore?.(outcome);
       process.exitCode = exitCodes[outcome.summary.verdict];
     } catch (error) {
-      if (!(error instanceof EnvironmentError)) {
-        console.warn(`stack ${stack.name} is kept for diagnosis; \`orrery destroy ${stack.name}\` removes it`);
-        const { kubeconfig, context } = target.connection;
-        const namespace = namespaceOf(loaded.experiment.name);
-        console.info(
-          `for a whole log: kubectl --kubeconfig ${kubeconfig} --context ${context} -n ${namespace} logs POD`,
-        );
-      }
+      if (!(error instanceof EnvironmentError)) console.warn(keptStackText(stack.name));
       throw error;
     } finally {
       if (target.afterwards !== undefined) console.info(target.afterwards);
@@ -104,17 +104,18 @@ export async function runOnce(
 }
 
 /**
- * Runs the prepare, plan and check stages. It starts the cluster, builds images and, with `--discard-data`, may destroy
- * the deployed network.
+ * Runs the prepare, plan and check stages. It starts the cluster, builds images and, with `--discard-data` or
+ * `--fresh`, may destroy the deployed network.
  */
-export async function setUp(loaded: LoadedExperiment, given: DeploymentOptions, session: Session): Promise<ReadyStack> {
+export async function setUp(loaded: LoadedExperiment, given: SetUpOptions, session: Session): Promise<ReadyStack> {
   const { console, signals } = session;
 
   // Prepare and plan. If the cluster is already running, planning comes first, so that a change that loses data is
   // rejected before the slow image builds.
   const { chosen, name, running } = await findCluster(loaded, given, console);
   await requireSupportedFaults(chosen, running, loaded.experiment);
-  const planOn = (cluster: TargetConnection) => planOnCluster(chosen, cluster, loaded, given.discardData);
+  const planOn = (cluster: TargetConnection) =>
+    given.fresh === true ? planFromScratch(chosen, loaded) : planOnCluster(chosen, cluster, loaded, given.discardData);
   const early = running && (await planOn(running));
   const target = await startClusterAndBuildImages(chosen, early?.plan ?? (await planFor(chosen, loaded)), session);
   const { plan, data } = early ?? (await planOn(target.connection));
@@ -128,7 +129,11 @@ export async function setUp(loaded: LoadedExperiment, given: DeploymentOptions, 
   await attachToCluster(stack, target.connection, session);
   await requireFreeNamespace(stack, target.connection, loaded.experiment.name);
   if (data.changes.length > 0) describeData(data).forEach(console.info);
-  if (data.outcome === "discarded") await stack.destroy(signals); // This happens only with `--discard-data`.
+  if (data.outcome === "discarded" && !(await stack.isEmpty())) {
+    await requireImages(chosen.module, chosen.settings, plan.images); // The deployment would check this too late.
+    console.info(`destroying stack ${stack.name} and its data, to start with empty volumes`);
+    await stack.destroy(signals);
+  }
   await requireSupportedChange(stack, loaded.experiment);
 
   await stack.configure({ ...(await programConfig(loaded)), ...target.config });
@@ -145,6 +150,8 @@ export async function executeRun(request: RunRequest): Promise<RunOutcome> {
   const recording = new AbortController();
   void recordPods(coreApi(kubeConfigOf(connection)), namespaceOf(loaded.experiment.name), journal, recording.signal);
   try {
+    await saveProjectCommit(request, console);
+
     // Deploy. `pulumi up` also starts the drivers, and exits a few seconds after they have uploaded their results.
     await stack.configure({ run });
     // Once the load has started, faults may stop pods, so pod failures no longer abort the deployment.

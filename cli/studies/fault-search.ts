@@ -81,7 +81,7 @@ export async function runSearch(
   const recovered = await runs.recover(marksOf(search.next));
   if (recovered !== undefined) await accept(recovered);
   let hasPreviousRunFailed = false;
-  for (let next = search.next; next !== undefined; next = search.next) {
+  for (let next = search.next; next !== undefined && !runs.isStopped; next = search.next) {
     if (performance.now() + next.measureMs + search.pastRuns.overheadMs > endMs) {
       dependencies.console.info("the time budget is used up; run the same command to continue");
       break;

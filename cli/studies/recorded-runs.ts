@@ -33,6 +33,8 @@ export interface StudyDependencies {
   readonly save: (record: StudyRecord) => Promise<void>;
   readonly console: Pick<Console, "info" | "warn">;
   readonly now: () => Date;
+  /** Returns true if this command must start no further run after the given one. */
+  readonly stopsAfter?: (run: StudyRun) => boolean;
 }
 
 /** Executes the runs of a study one at a time and keeps its record up to date. */
@@ -40,6 +42,7 @@ export class RecordedRuns {
   readonly #study: Pick<LoadedStudy, "experimentWith">;
   readonly #dependencies: StudyDependencies;
   #record: StudyRecord;
+  #isStopped = false;
 
   constructor(study: Pick<LoadedStudy, "experimentWith">, initialRecord: StudyRecord, dependencies: StudyDependencies) {
     this.#study = study;
@@ -49,6 +52,10 @@ export class RecordedRuns {
 
   get record(): StudyRecord {
     return this.#record;
+  }
+
+  get isStopped(): boolean {
+    return this.#isStopped;
   }
 
   async update(changes: Partial<StudyRecord>): Promise<void> {
@@ -85,7 +92,10 @@ export class RecordedRuns {
   }
 
   async #add(run: StudyRun | undefined, marks: SearchMarks): Promise<void> {
-    if (run !== undefined) this.#dependencies.console.info(`  ${resultText(run)}`);
+    if (run !== undefined) {
+      this.#dependencies.console.info(`  ${resultText(run)}`);
+      this.#isStopped = this.#dependencies.stopsAfter?.(run) === true;
+    }
     await this.update({
       runs: [...this.#record.runs, ...(run === undefined ? [] : [{ ...run, ...marks }])],
       current: null,

@@ -46,7 +46,7 @@ export async function runScenarios(
       return { scenario, settings: scenarioRunSettings(scenario, timing), measureMs, ms: measureMs + overheadMs };
     });
     const [next] = steps;
-    if (next === undefined) return runs.record;
+    if (next === undefined || runs.isStopped) return runs.record;
     if (performance.now() + next.ms > endMs) {
       console.info("the time budget is used up; run the same command to continue");
       return runs.record;

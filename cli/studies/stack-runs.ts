@@ -53,6 +53,11 @@ export class StackRuns {
     return this.#opened?.wasDeployed;
   }
 
+  /** The name of the stack. Undefined until the first run is prepared. */
+  get stackName(): string | undefined {
+    return this.#opened?.stack.name;
+  }
+
   /** Returns true if the experiment can reuse the network of the previous run. */
   isDeployed(loaded: LoadedExperiment): boolean {
     return this.#deployment === deploymentKeyOf(loaded);

@@ -7,6 +7,7 @@ import { exitCodes } from "../../schema/exit-codes.ts";
 import type { LoadedStudy } from "../../schema/study/load.ts";
 import { type StudyRecord, studyJson } from "../../schema/study/record.ts";
 import { parseDuration } from "../../schema/units.ts";
+import { keptStackText } from "../stages/clean-up/clean-up.ts";
 import { openInBrowser } from "../terminal/browser.ts";
 import { terminalFormat } from "../terminal/console.ts";
 import { type Session, setOption, targetCommand } from "../terminal/session.ts";
@@ -22,6 +23,7 @@ export const studyCommand = (): Command =>
     .option("-o, --results <folder>", "results folder", "results")
     .option("--restart", "start from scratch instead of resuming after an interruption")
     .option("--budget <duration>", "time limit, such as 20m; the same command continues later", parseDurationOption)
+    .option("--keep-failed", "stop at the first run that fails, and keep its network for diagnosis")
     .option("--open", "open the page in the browser");
 
 function parseDurationOption(text: string): number {
@@ -38,10 +40,14 @@ export async function runAndPrintStudy(
   session: Session,
 ): Promise<StudyRecord> {
   for (const warning of study.base.warnings) session.console.warn(formatProblem(warning));
-  const { record, page } = await runOrResumeStudy(study, file, options, session);
+  const { record, page, kept } = await runOrResumeStudy(study, file, options, session);
   const outcome = studyOutcome(record);
   const text = `${studyText(record, terminalFormat())}\n\n${relative(process.cwd(), page)}`;
-  session.console.result(text, { outcome, page, ...studyJson(record) });
+  session.console.result(text, { outcome, page, kept, ...studyJson(record) });
+  if (kept !== undefined) {
+    session.console.info(keptStackText(kept));
+    session.console.info("After you have destroyed it, the same command continues with any remaining runs.");
+  }
   process.exitCode = exitCodes[outcome];
   if (options.open === true) openInBrowser(page, session.console);
   return record;

@@ -4,12 +4,12 @@ import { toLoadedRun } from "../../analysis/compare/runs.ts";
 import { runFindingsOf, violationFindings } from "../../analysis/fault-search/run-findings.ts";
 import { scenarioDetailsOf } from "../../analysis/study/scenario-details.ts";
 import { scenarioResultOf } from "../../analysis/study/scenario-runs.ts";
-import { fileInputError, type InputError } from "../../schema/errors.ts";
+import { EnvironmentError, fileInputError, type InputError } from "../../schema/errors.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
 import { isTwin } from "../../schema/network/validators.ts";
 import { twinShare } from "../../schema/run/spec.ts";
 import { type LoadedStudy, needsOwnNetwork } from "../../schema/study/load.ts";
-import type { Settings, StudyRun } from "../../schema/study/record.ts";
+import type { Settings, StudyRecord, StudyRun } from "../../schema/study/record.ts";
 import { systemOf } from "../../schema/systems/index.ts";
 import { ServiceUnreachable } from "../cluster/retry.ts";
 import { unmarkUncollected } from "../journal/uncollected.ts";
@@ -21,45 +21,70 @@ import { chooseTarget } from "../stages/prepare/target.ts";
 import type { RunRequest } from "../stages/request.ts";
 import { executeRun, resumeRun } from "../stages/run.ts";
 import type { CommonOptions, Session } from "../terminal/session.ts";
+import { isDestroyedAfter, type LifetimeOptions } from "./network-lifetime.ts";
+import { changedProgramsText, type ProgramDigests, programDigests } from "./program-digests.ts";
 import type { StudyRunner, StudyStep } from "./recorded-runs.ts";
 import { deploymentKeyOf, StackRuns } from "./stack-runs.ts";
 
-/** Connects the commands of one study, so that each knows whether a deployed network is the study's or the user's. */
-export interface NetworkOwnership {
+/** Connects the commands of one study through its record. */
+export interface StudyHistory {
   /** True if an earlier command deployed a network for the study, and did not remove it. */
   readonly isInherited: boolean;
-  /** Records whether the network was deployed before the study. It is called before the study deploys anything. */
-  save(): Promise<void>;
+  record(): Pick<StudyRecord, "runs" | "programs">;
+  /** Records the programs, and whether the network was deployed before the study. It is called before each deployment. */
+  save(programs: ProgramDigests): Promise<void>;
 }
 
 /** Executes the runs of a study on one stack. */
 export class StudyRuns extends StackRuns implements StudyRunner {
   readonly #study: LoadedStudy;
-  readonly #ownership: NetworkOwnership;
+  readonly #history: StudyHistory;
+  readonly #lifetime: LifetimeOptions;
 
   constructor(
     study: LoadedStudy,
-    options: CommonOptions,
+    options: CommonOptions & LifetimeOptions,
     results: string,
     session: Session,
-    ownership: NetworkOwnership,
+    history: StudyHistory,
   ) {
     super(study.base, options, results, session);
     this.#study = study;
-    this.#ownership = ownership;
+    this.#history = history;
+    this.#lifetime = options;
   }
 
   /** The study owns a network that this command or an earlier one deployed for it. */
   protected override get ownsData(): boolean {
-    return this.wasDeployed === false || this.#ownership.isInherited;
+    return this.wasDeployed === false || this.#history.isInherited;
   }
 
   async execute({ settings, loaded, run, needsNewNetwork = false }: StudyStep): Promise<StudyRun> {
     const startedMs = performance.now();
-    const deployed = needsNewNetwork || !this.isDeployed(loaded);
-    if (needsNewNetwork) await this.#replaceNetwork(loaded, run);
-    const outcome = await executeRun(await this.prepareRun(loaded, run));
+    const { runs, programs = {} } = this.#history.record();
+    // A network that exists before the study has deployed a program holds the data of another build.
+    const isReplaced = needsNewNetwork || (this.#history.isInherited && Object.keys(programs).length === 0);
+    const deployed = isReplaced || !this.isDeployed(loaded);
+    if (isReplaced) await this.#replaceNetwork(loaded, run);
+    const request = await this.prepareRun(loaded, run);
+    await this.#recordPrograms(loaded);
+    const outcome = await executeRun({
+      ...request,
+      isDestroyedAfter: (summary) => this.ownsData && isDestroyedAfter(this.#study, this.#lifetime, runs, summary),
+    });
     return this.#studyRun(settings, outcome, { tookMs: performance.now() - startedMs, deployed });
+  }
+
+  /** @throws EnvironmentError if a program differs from the one that earlier runs of the study tested */
+  async #recordPrograms(loaded: LoadedExperiment): Promise<void> {
+    const { programs: before = {} } = this.#history.record();
+    const now = await programDigests([loaded], this.options);
+    const change = changedProgramsText(before, now);
+    if (change === undefined) return await this.#history.save({ ...before, ...now });
+    throw new EnvironmentError(
+      `The study has stopped, because ${change} and its results would mix two builds.`,
+      "Run the same command to start from scratch, or first restore the previous build to continue.",
+    );
   }
 
   /**
@@ -70,7 +95,7 @@ export class StudyRuns extends StackRuns implements StudyRunner {
   async #replaceNetwork(loaded: LoadedExperiment, run: string): Promise<void> {
     if (this.wasDeployed === undefined) {
       await this.prepareRun(loaded, run);
-      if (!this.wasDeployed) return;
+      if (!this.wasDeployed && !this.#history.isInherited) return;
     }
     if (this.ownsData) return await this.destroyNetwork(loaded);
     const { name, network } = loaded.experiment;
@@ -118,7 +143,6 @@ export class StudyRuns extends StackRuns implements StudyRunner {
     const { base, points } = this.#study;
     if (needsOwnNetwork(this.#study) && !this.ownsData)
       throw alreadyDeployedError(base.experiment.name, this.#study.break ? "a fault search" : "the scenarios");
-    await this.#ownership.save();
     const chosen = await chooseTarget(await withStoredOptions(base.experiment.name, this.options));
     const distinct = new Map(points.map((point) => [deploymentKeyOf(point.loaded), point.loaded]));
     for (const one of distinct.values())

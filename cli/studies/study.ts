@@ -25,6 +25,7 @@ export const newStudyRecord = (study: LoadedStudy, now: Date): StudyRecord => ({
   id: newRunId(now),
   experiment: study.base.experiment.name,
   digest: study.digest,
+  programs: {},
   vary: Object.fromEntries(Object.entries(study.vary).map(([path, values]) => [path, [...values]])),
   repeat: study.repeat,
   ...(study.find === undefined ? {} : { find: writtenRange(study.find) }),
@@ -91,7 +92,7 @@ export async function runStudy(
   if (plan !== fullPlan) console.info("the full study exceeds its time budget: the ends of each range run first");
   await runs.recover();
   const next = () => nextSettings(plan, runs.record.runs)?.settings;
-  for (let settings = next(); settings !== undefined; settings = next()) {
+  for (let settings = next(); settings !== undefined && !runs.isStopped; settings = next()) {
     if (isOverBudget()) {
       console.info("the time budget is used up; run the same command to continue");
       break;

@@ -49,6 +49,12 @@ export function targetCommand(name?: string): Command {
 /** The help text for an argument that identifies a deployed experiment. */
 export const deployedArgumentHelp = "experiment file, or the name of the experiment or its stack";
 
+/** The `--experiment` option of commands whose argument is a pod. */
+export const experimentOption = [
+  "-e, --experiment <experiment>",
+  `${deployedArgumentHelp}; required if several have the pod`,
+] as const;
+
 /** The argument of commands that read an experiment. */
 export const filesArgument = [
   "<experiment...>",

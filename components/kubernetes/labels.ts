@@ -44,6 +44,9 @@ export const volumeProvisioner = "orrery.dev/volume-provisioner";
 export const hasOrreryLabels = (labels: Readonly<Record<string, string>> = {}): boolean =>
   labels[partOf.label] === partOf.value;
 
+/** The label selector string that matches the objects of all experiments. */
+export const orreryLabelSelector = `${partOf.label}=${partOf.value}`;
+
 /** Returns the label selector string that matches all objects of an experiment. */
 export const experimentLabelSelector = (experiment: string): string =>
-  `${instanceLabel}=${experiment},${partOf.label}=${partOf.value}`;
+  `${instanceLabel}=${experiment},${orreryLabelSelector}`;

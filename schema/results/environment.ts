@@ -1,6 +1,13 @@
 import { z } from "zod";
 import { nodeIncidentSchema } from "./node-incidents.ts";
 
+export const projectCommitSchema = z.strictObject({
+  id: z.string(),
+  /** True if the working tree had modified files, or new files that Git does not ignore. */
+  hasChanges: z.boolean(),
+});
+export type ProjectCommit = z.output<typeof projectCommitSchema>;
+
 /** The environment of a run: its cluster, nodes and images. The summary includes it unchanged. */
 export const environmentSchema = z.strictObject({
   target: z.string(),
@@ -25,6 +32,8 @@ export const environmentSchema = z.strictObject({
   /** The source file and line of each uncaught exception of the connector, by its frames; absent if there were none. */
   connectorLocations: z.record(z.string(), z.string()).optional(),
   images: z.array(z.strictObject({ name: z.string(), image: z.string(), digest: z.string().nullable() })),
+  /** The Git commit of the repository with the experiment file when the run started; absent outside a repository. */
+  commit: projectCommitSchema.optional(),
   versions: z.record(z.string(), z.string()),
   /** Runs of earlier versions may have "orrery", a substitute for Pulumi's official plugin. */
   kubernetesPlugin: z.enum(["official", "orrery"]),

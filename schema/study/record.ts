@@ -106,8 +106,10 @@ export const studyRecordSchema = z.strictObject({
   /** The study ID, which sorts chronologically like run IDs. */
   id: z.string(),
   experiment: z.string(),
-  /** A digest of everything that the runs of this study must share. */
+  /** A digest of the experiment and the settings that the runs of this study must share. */
   digest: z.string(),
+  /** The digests of the images and the project code that its runs have used. Absent in records of earlier versions. */
+  programs: z.record(z.string(), z.string()).optional(),
   vary: z.record(z.string(), z.array(z.string())),
   repeat: z.int(),
   find: z
@@ -130,7 +132,7 @@ export const studyRecordSchema = z.strictObject({
   runs: z.array(studyRunSchema),
   /**
    * True if the network existed before the first run, in which case the study does not destroy it. Absent until the
-   * first run, and after the study has destroyed its network.
+   * first run, and after the study has destroyed its network or left it to the user.
    */
   wasDeployed: z.boolean().optional(),
   /** The run in progress. A resumed study recovers the outcome of this run. */

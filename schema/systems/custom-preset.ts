@@ -75,6 +75,9 @@ export function presetClientOf(chain: ChainSection | undefined): z.output<typeof
 export const presetOperationsIn = ({ chain, operations }: Readonly<Record<string, unknown>>): string[] =>
   presetNamed(Object(chain).preset)?.operations?.filter((name) => !(name in Object(operations))) ?? [];
 
+/** Returns the preset that the `network` section of any system names, if there is one. */
+export const presetIn = ({ chain }: Readonly<Record<string, unknown>>) => presetNamed(Object(chain).preset);
+
 export function accountProblems(chain: ChainSection | undefined, { workers }: Load): ValidationFinding[] {
   const { accounts = workers } = presetOf(chain) ?? {};
   if (accounts >= workers) return [];

@@ -6,6 +6,7 @@ import { memberFaultKinds } from "../../schema/faults/faults.ts";
 import { linkFaultKinds } from "../../schema/faults/link-faults.ts";
 import { parseExperiment } from "../../schema/load.ts";
 import { zoneLabel } from "../../schema/placement/zones.ts";
+import { expectExecAndOpen } from "../support/member-access.ts";
 import { parseRun } from "../support/run-experiment.ts";
 import { expectVerdict, measure } from "../support/verdict.ts";
 import {
@@ -89,6 +90,16 @@ describeWithDocker("kind", () => {
     const down = await fixture.run(["kind", "down", "--name", cluster]);
     await fixture.stop();
     expect(down.code, down.stderr).toBe(0);
+  });
+
+  test("exec and open reach a member's volume and port", async () => {
+    await expectExecAndOpen({
+      member: "kv-0",
+      path: "/readyz",
+      options: ["-e", fixture.file, "--target", "kind"],
+      env: { ORRERY_HOME: home.root, ORRERY_CACHE: home.cache, ...fixture.engine.env },
+      enter: fixture.engine.enter,
+    });
   });
 
   test("a run loses no write when the leader is killed, and Prometheus is reachable through the Ingress", async () => {

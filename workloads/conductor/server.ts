@@ -130,7 +130,7 @@ export function createServer({
       return context.json({ error: `the body of ${context.req.path} is invalid: ${problem}` }, 400);
     }
     if (isDiskFullError(error)) {
-      const problem = `the conductor's volume is full: ${messageOf(error)}. Free some space or enlarge the volume (\`kubectl get pvc\`), then run again`;
+      const problem = `the conductor's volume is full: ${messageOf(error)}. Free some space or enlarge the volume, then run again`;
       log("error", problem, { path: context.req.path });
       (context.var.run as Run | undefined)?.fail(problem);
       return context.json({ error: problem }, 507);

@@ -1,7 +1,7 @@
 import type { Summary } from "../../../schema/results/summary.ts";
 import { type Chart, chartFigure } from "../charts/line-chart.ts";
 import { plural } from "../format.ts";
-import { formatKeyFigure, type KeyFigure, keyFigures, verdictLabels } from "../headline.ts";
+import { commitText, formatKeyFigure, type KeyFigure, keyFigures, verdictLabels } from "../headline.ts";
 import { renderDocument } from "./document.ts";
 import { emptyHtml, type Html, html, htmlTable } from "./markup.ts";
 
@@ -45,15 +45,23 @@ const figuresOf = (summary: Summary): KeyFigure[] => keyFigures(summary, 4);
 const figureOf = (summary: Summary, wanted: string): KeyFigure | undefined =>
   figuresOf(summary).find(({ name }) => name === wanted);
 
+function commitOf(summary: Summary | undefined): string | undefined {
+  const commit = summary?.environment?.commit;
+  return commit && commitText(commit);
+}
+
 function runTable(runs: readonly StoredRun[], names: readonly string[]): Html {
+  const hasCommits = runs.some(({ summary }) => commitOf(summary) !== undefined);
   const rows = [...runs].reverse().map(({ folder, summary }) => {
     const name = html`<a href="${encodeURIComponent(folder)}/report.html">${folder}</a>`;
+    const commit = hasCommits ? [commitOf(summary) ?? ""] : [];
     if (summary === undefined) {
-      return [name, html`<span class="state open">no summary</span>`, ...names.map(() => "")];
+      return [name, ...commit, html`<span class="state open">no summary</span>`, ...names.map(() => "")];
     }
     const { sign, word } = verdictLabels[summary.verdict];
     return [
       name,
+      ...commit,
       html`<span class="state ${summary.verdict}">${sign} ${word.toLowerCase()}</span>`,
       ...names.map((one) => {
         const found = figureOf(summary, one);
@@ -61,7 +69,8 @@ function runTable(runs: readonly StoredRun[], names: readonly string[]): Html {
       }),
     ];
   });
-  return htmlTable("Newest first", ["run", "verdict", ...names.map((one) => `${one}:`)], rows);
+  const heads = ["run", ...(hasCommits ? ["commit"] : []), "verdict", ...names.map((one) => `${one}:`)];
+  return htmlTable("Newest first", heads, rows);
 }
 
 function trendFigure(title: string, index: number, runs: readonly Summary[]): Html {
@@ -74,13 +83,13 @@ function trendFigure(title: string, index: number, runs: readonly Summary[]): Ht
   }
   const low = Math.min(...values);
   const high = Math.max(...values);
-  const every = Math.ceil(runs.length / 10);
+  const every = Math.ceil(runs.length / (runs.some(commitOf) ? 5 : 10));
   const ticks = runs.flatMap((_, index) => (index % every === 0 ? index + 1 : []));
   const chart: Chart = {
     id: `trend-${index}`,
     title,
     description: `${plural(values.length, "run")}: between ${format(low)} and ${format(high)}, at last ${format(values.at(-1) ?? 0)}.`,
-    x: { min: 1, max: runs.length, ticks, format: (run) => `run ${run}` },
+    x: { min: 1, max: runs.length, ticks, format: (run) => commitOf(runs[run - 1]) ?? `run ${run}` },
     y: { min: 0, format },
     series: [{ name: title, color: "var(--line-1)", width: 2, points }],
   };

@@ -284,8 +284,10 @@ ${summary.warnings.length === 0 ? emptyHtml : html`<h3 class="note">Warnings, wh
 function environmentSection(summary: Summary, source: string | null): Section {
   const { environment, phases, run, system, target, workers, arrival } = summary;
   const versions = Object.entries(environment?.versions ?? {}).map(([name, version]) => `${name} ${version}`);
+  const commit = environment?.commit ?? null;
   const how: Readonly<Record<string, string | null>> = {
     run,
+    commit: commit && `${commit.id}${commit.hasChanges ? ", with uncommitted changes" : ""}`,
     system,
     target,
     phases:

@@ -29,7 +29,8 @@ export async function requireFreeNamespace(
   }
   if (!(await stack.isEmpty()) || (await namespaceUid(kubeConfigOf(cluster), namespace)) === undefined) return;
   const rule = `the cluster has a namespace ${namespace}, which stack ${stack.name} did not create.`;
-  const fix = `Give the experiment another \`name:\`. If that namespace is no longer needed: \`kubectl delete namespace ${namespace}\`.`;
+  const fix =
+    "Give the experiment another `name:`. If that namespace belongs to an abandoned network, `orrery gc` lists it.";
   throw fileInputError("name", rule, fix);
 }
 

@@ -17,3 +17,13 @@ export async function destroyAfterRuns(
       : `stack ${stack.name} is destroyed`,
   );
 }
+
+/** Says how to examine and remove a network that is kept after a failure. */
+export const keptStackText = (stack: string): string =>
+  [
+    `stack ${stack} is kept for diagnosis; \`orrery destroy ${stack}\` removes it`,
+    `  list its pods:     orrery pods -e ${stack}`,
+    `  print a whole log: orrery pods <pod> -e ${stack}`,
+    `  open a shell:      orrery exec <member> -e ${stack}`,
+    `  forward a port:    orrery open <member>:<port> -e ${stack}`,
+  ].join("\n");

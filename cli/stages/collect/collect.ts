@@ -6,6 +6,7 @@ import type { NodeObservations } from "../../../schema/results/node-incidents.ts
 import type { RunStatus } from "../../../schema/run/conductor-api.ts";
 import { kubeConfigOf } from "../../../targets/kube-client.ts";
 import { retryClusterRequest } from "../../cluster/retry.ts";
+import { savedProjectCommit } from "../../journal/project-commit.ts";
 import type { ConductorClient } from "../load/conductor-client.ts";
 import { type RunRequest, retryOptions } from "../request.ts";
 import { locateConnectorExceptions } from "./connector-locations.ts";
@@ -27,10 +28,11 @@ export async function collect(
   // Use the workers' finish times rather than the current time, because a run can be collected long after it ended.
   const endMs = Math.max(...completed.workers.map(({ doneAtMs }) => doneAtMs ?? completed.nowMs));
   const window = { fromMs: completed.startAtMs ?? completed.nowMs, toMs: endMs };
-  const environment = await retryClusterRequest(
+  const cluster = await retryClusterRequest(
     () => describeEnvironment(kubeconfig, namespace, request.target, { ...window, ...nodes }),
     retry,
   );
+  const environment = { ...cluster, commit: await savedProjectCommit(request) };
   const observed = await collectTelemetryFiles(
     createTelemetryClient(kubeconfig, namespace),
     loaded.experiment,

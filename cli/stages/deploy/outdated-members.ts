@@ -42,7 +42,7 @@ export function createMemberReplacer(
       if (!warnedUids.has(uid)) {
         console.warn(
           `pod ${name} does not start, and Orrery cannot replace it: ${apiErrorText(error)}. ` +
-            `If it has the previous settings, run \`kubectl delete pod -n ${namespace} ${name}\`.`,
+            `If it has the previous settings, get permission to delete pods in ${namespace}, or discard the data with \`orrery run --fresh\`.`,
         );
       }
       warnedUids.add(uid);

@@ -113,5 +113,5 @@ export async function waitForCompletion(request: RunRequest, conductor: Conducto
     }
     await delay(250);
   }
-  throw new RunFailure(`run ${request.run} timed out; see \`kubectl logs deployment/${conductorName}\``);
+  throw new RunFailure(`run ${request.run} timed out; see \`orrery pods ${conductorName} -e ${request.stack.name}\``);
 }

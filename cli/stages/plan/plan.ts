@@ -41,6 +41,11 @@ export async function planOnCluster(
   return { plan, data: { outcome, changes } } as const;
 }
 
+/** Plans a deployment that replaces the deployed network, and so keeps neither its data nor its settings. */
+export async function planFromScratch(chosen: ChosenTarget, loaded: LoadedExperiment) {
+  return { plan: await planFor(chosen, loaded), data: { outcome: "discarded", changes: [] } } as const;
+}
+
 /** Describes the effect on stored data, one line per change. */
 export function describeData({ outcome, changes }: { outcome: string; changes: readonly DataChange[] }): string[] {
   return outcome === "none"

@@ -61,7 +61,7 @@ export async function awaitAgents(
     const problems = await problemsNow().catch((error: unknown) => [messageOf(error)]);
     if (problems.length === 0) break;
     if (now() - beganAtMs > limitMs) {
-      const where = `\`kubectl describe pods -n ${spec.pods.namespace}-faults\``;
+      const where = `\`orrery pods --namespace ${spec.pods.namespace}-faults\``;
       return `the fault agents were not ready within ${limitMs / 1000} s: ${formatNameList(problems)}. ${where} shows why; the node may be full, or have a NoExecute taint that placement.tolerations lacks`;
     }
     if (now() - beganAtMs > noticeAfterMs) notice(`waiting for the fault agents: ${formatNameList(problems)}`);

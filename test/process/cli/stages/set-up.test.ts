@@ -139,7 +139,7 @@ test("rejects a namespace that another stack created, and changes nothing", asyn
   const file = await kubeconfig("first", await stubCluster({ namespaces: { [namespace]: "1b6a" } }));
   const { outcome, changes } = await openStack(file, stateOf(undefined));
   expect(outcome, String(outcome)).toBeInstanceOf(InputError);
-  expect(String(outcome)).toContain(`kubectl delete namespace ${namespace}`);
+  expect(String(outcome)).toContain(`has a namespace ${namespace}`);
   expect(await changes()).toEqual([]);
 });
 
@@ -152,6 +152,15 @@ test("rejects a stack name that belongs to another experiment, whose data would 
     `its stack would be ${stackName}, which belongs to another experiment in namespace ${other}`,
   );
   expect(await changes()).toEqual([]);
+});
+
+test("--fresh destroys the deployed network, but only if all checks pass", async () => {
+  const file = await kubeconfig("first", await stubCluster({ namespaces: { [namespace]: "1b6a" } }));
+  const withoutImages = await openStack(file, stateOf(file), { fresh: true, image: {} });
+  expect(String(withoutImages.outcome)).toContain("--image");
+  expect(await withoutImages.changes()).toEqual([]);
+  const { changes } = await openStack(file, stateOf(file), { fresh: true });
+  expect(await changes()).toEqual(["destroy"]);
 });
 
 test("does not discard data if the user interrupts the preflight checks", async () => {

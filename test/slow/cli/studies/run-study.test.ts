@@ -153,6 +153,7 @@ describe("a run that needs a new network", () => {
     const session = { console: { warn: () => steps.push("warn") } } as never;
     const runner = new Stub(loaded, { target: "none" }, "results", session, {
       isInherited: earlier?.wasDeployed === false,
+      record: () => ({ runs: [] }),
       save: async () => undefined,
     });
     await runner

@@ -55,7 +55,7 @@ test("warns once if a pod cannot be deleted, and keeps checking that pod", async
   expect(await replace(pods)).toEqual(["kv-0", "kv-1"]);
   expect(await replace(pods)).toEqual(["kv-0", "kv-1"]);
   expect(console.warn).toHaveBeenCalledExactlyOnceWith(
-    expect.stringMatching(/not allowed \(HTTP 403\).*`kubectl delete pod -n orrery-kv kv-0`/),
+    expect.stringMatching(/not allowed \(HTTP 403\).*permission to delete pods in orrery-kv/),
   );
 });
 

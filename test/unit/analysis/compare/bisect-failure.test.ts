@@ -1,0 +1,36 @@
+import { expect, test } from "vitest";
+import { bisectFailure, InvalidBisection, type VersionVerdict } from "../../../../analysis/compare/bisect-failure.ts";
+
+/** Bisects versions that are given as the verdicts of their runs. The last verdict of a version repeats. */
+function bisectVerdicts(versions: readonly string[], runs = 1) {
+  const queues = new Map(versions.map((verdicts, index) => [`v${index}`, verdicts.split(" ")]));
+  const runVersion = async (version: string) => {
+    const queue = queues.get(version) ?? [];
+    return { run: version, verdict: queue.length > 1 ? queue.shift() : queue[0], reason: "" } as VersionVerdict;
+  };
+  return bisectFailure([...queues.keys()], runVersion, { runs });
+}
+
+test.each([1, 2, 3, 4])("finds version %i as the first of five that fails, in four runs", async (first) => {
+  const result = await bisectVerdicts([0, 1, 2, 3, 4].map((index) => (index < first ? "pass" : "fail")));
+  expect(result).toMatchObject({ outcome: "found", among: [`v${first}`] });
+  expect(result.steps.map(({ runs }) => runs)).toEqual([1, 1, 1, 1]);
+});
+
+test.each([
+  [["pass", "invalid pass", "fail"], "found", ["v2"]],
+  [["pass", "invalid fail", "fail"], "found", ["v1"]],
+  [["pass", "invalid", "fail"], "narrowed", ["v1", "v2"]],
+  [["pass", "pass", "invalid"], "inconclusive", ["v1", "v2"]],
+  [["pass", "pass", "invalid pass"], "none", []],
+])("invalid runs decide nothing: %j is %s", async (versions, outcome, among) => {
+  expect(await bisectVerdicts(versions)).toMatchObject({ outcome, among });
+});
+
+test("more runs find a rare failure", async () => {
+  expect(await bisectVerdicts(["pass", "pass pass fail", "fail"], 3)).toMatchObject({ among: ["v1"] });
+});
+
+test.each(["fail", "invalid"])("blames no version if the verdict of the good one is %s", async (verdict) => {
+  await expect(bisectVerdicts([verdict, "fail", "fail"])).rejects.toThrow(InvalidBisection);
+});
