@@ -1,4 +1,6 @@
 /** The part of the timeline that the reports of a run show if it did not pass. */
+
+import { visibleText } from "../../schema/logs/line-matcher.ts";
 import type { Summary } from "../../schema/results/summary.ts";
 import { type Anchor, anchorsOf, defaultWindowMs, measureStartOf } from "./anchors.ts";
 import { entriesOf, readTimeline, rowsOf, type Timeline, type TimelineEntry, type TimelineRow } from "./timeline.ts";
@@ -8,6 +10,8 @@ export interface Excerpt extends Timeline {
   readonly measureFromMs: number;
   /** The pods that the first damage names. */
   readonly suspects: readonly string[];
+  /** The line that the first damage quotes. */
+  readonly quoted: TimelineEntry | undefined;
 }
 
 /** The size of an excerpt. The numbers of lines and events apply to each side of the anchor. */
@@ -19,6 +23,10 @@ export interface ExcerptLimits {
   readonly lineLength: number;
 }
 
+/** The times in a summary are rounded, and its quotes are shortened. */
+const roundingMs = 2;
+const comparedLength = 100;
+
 /** Returns null, without reading a file, for a run that passed or never started. */
 export async function readExcerpt(folder: string, summary: Summary): Promise<Excerpt | null> {
   const [anchor] = summary.verdict === "pass" ? [] : anchorsOf(summary);
@@ -26,19 +34,27 @@ export async function readExcerpt(folder: string, summary: Summary): Promise<Exc
   const measureFromMs = measureStartOf(summary);
   const atMs = measureFromMs + anchor.atMs;
   const period = { fromMs: atMs - defaultWindowMs, toMs: atMs + defaultWindowMs };
-  const words = summary.damage?.[0]?.text.split(/[^\w-]+/) ?? [];
+  const damage = summary.damage?.[0]?.text ?? "";
+  const words = damage.split(/[^\w-]+/);
   const named = (summary.members?.pods ?? []).map(({ pod }) => pod).filter((pod) => words.includes(pod));
   const suspects = anchor.pod === undefined ? named : [anchor.pod];
-  return { ...(await readTimeline(folder, summary, measureFromMs, period)), anchor, measureFromMs, suspects };
+  const timeline = await readTimeline(folder, summary, measureFromMs, period);
+  const quoted = timeline.lines?.find((line) => {
+    if (line.pod !== anchor.pod || Math.abs(line.atMs - atMs) > roundingMs) return false;
+    const start = visibleText(line.text).trim().slice(0, comparedLength);
+    return start !== "" && damage.includes(`"${start}`);
+  });
+  return { ...timeline, anchor, measureFromMs, suspects, quoted };
 }
 
 /** Selects the entries next to the anchor. Each container has its own limit, so a verbose one hides no other. */
 export function excerptRows(excerpt: Excerpt, limits: ExcerptLimits): TimelineRow[] {
-  const { anchor, measureFromMs, suspects } = excerpt;
-  // The anchor's time is rounded, and a whole stack dump can have the time of its panic line.
-  const splitMs = measureFromMs + anchor.atMs - 1;
+  const { anchor, measureFromMs, suspects, quoted } = excerpt;
+  const splitMs = measureFromMs + anchor.atMs - roundingMs;
   const nearest = <Entry extends TimelineEntry>(entries: readonly Entry[], count: number): Entry[] => {
-    const split = entries.findLastIndex(({ atMs }) => atMs < splitMs) + 1;
+    // Thousands of lines can have the same time as a panic, so the time alone does not locate it.
+    const position = (entries as readonly unknown[]).indexOf(quoted);
+    const split = position >= 0 ? position : entries.findLastIndex(({ atMs }) => atMs < splitMs) + 1;
     return entries.slice(Math.max(0, split - count), split + count);
   };
   const lines = [...Map.groupBy(excerpt.lines ?? [], ({ pod, container }) => `${pod}/${container}`).values()]

@@ -77,7 +77,8 @@ export function violationOf(differences: readonly Difference[], circumstances: C
 function causeOf(earliest: Difference, differences: readonly Difference[], isDisputed: boolean): string {
   const { property, transaction, height, witnesses } = earliest;
   const { values } = stateProperties[property];
-  const pods = formatNames(differences.map(({ pod }) => pod).sort());
+  const alike = differences.filter((one) => transaction === undefined || one.transaction?.hash === transaction.hash);
+  const pods = formatNames(alike.map(({ pod }) => pod).sort());
   const subject = transaction && `transaction ${transaction.hash} of block ${height}`;
   if (isDisputed && subject !== undefined && witnesses.length > 0)
     return `${pods} disagreed with ${formatNames(witnesses)} on ${subject}`;

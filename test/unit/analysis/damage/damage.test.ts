@@ -63,6 +63,24 @@ test("the exit by a kill and an exit before the new pod is ready are no damage, 
   ]);
 });
 
+test("a new version that refuses its database leads with its error", async () => {
+  const { summary } = await analyseCrashedRun([], [lineAt(6_000, "Fatal: database version is 8, want 7")], {
+    editConductor: (conductor) => ({
+      ...conductor,
+      faults: conductor.faults.map((fault) => ({
+        ...fault,
+        kind: "upgrade",
+        image: "kv:2",
+        members: fault.members.map((member) => ({ ...member, pod: "kv-1", replacementUid: "new", readyAtMs: null })),
+      })),
+      members: { pods: [podRecord("kv-1", { uid: "new", readyAtMs: null, ends: [exitAt(6_500, 1)] })] },
+    }),
+  });
+  expect(summary.damage?.[0]?.text).toBe(
+    'kv-1 crashed after its upgrade to kv:2 with "Fatal: database version is 8, want 7"',
+  );
+});
+
 async function recordedSummary(name: string) {
   const cwd = await temporaryFolder();
   await mkdir(cwd, { recursive: true });

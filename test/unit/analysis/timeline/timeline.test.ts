@@ -70,7 +70,10 @@ test("only a run that did not pass has an excerpt and next steps", async () => {
 test("the reports show the start of a long dump as inert text, and link to the captures", async () => {
   const dump = Array.from({ length: 5_000 }, (_, index) => lineAt(1_000, `frame ${index}.`));
   const panic = lineAt(1_000, "panic: <img src=x> [a](b)\u001b[2J\n```\n]]>");
-  const analysis = await analyseCrashedRun([exitAt(1_500)], [panic, ...dump]);
+  const analysis = await analyseCrashedRun(
+    [exitAt(1_500)],
+    [...Array(100).fill(lineAt(1_000, "noise")), panic, ...dump],
+  );
   const files = await writeReports(analysis.data.folder, analysis);
   const page = await readFile(files.html, "utf8");
   expect(page).toContain("<bdi>panic: &lt;img");
