@@ -78,6 +78,7 @@ export function setupLines(rows: readonly ReportCardRow[]): string[] {
   };
   return [
     ...line("Program", ({ programs }) => programs),
+    ...line("Commit", ({ commit }) => (commit === undefined ? [] : [commit])),
     ...line("Network", ({ size }) => [size]),
     ...line("Load", ({ load }) => [load]),
     ...baselineLines(rows),

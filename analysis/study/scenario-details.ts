@@ -7,7 +7,7 @@ import type { Summary } from "../../schema/results/summary.ts";
 import { endOfFault, type RunSpec, startOfFault } from "../../schema/run/spec.ts";
 import type { ScenarioDetails } from "../../schema/study/record.ts";
 import { formatMembersAndOthers, formatNames, formatRange, formatRate, plural } from "../report/format.ts";
-import { unprovedCheckers } from "../report/headline.ts";
+import { commitText, unprovedCheckers } from "../report/headline.ts";
 
 export function scenarioDetailsOf(summary: Summary, spec: RunSpec): ScenarioDetails {
   const members = withoutGroupPods(spec.endpoints).length;
@@ -16,6 +16,7 @@ export function scenarioDetailsOf(summary: Summary, spec: RunSpec): ScenarioDeta
   return {
     // A container has no digest until it has started.
     programs: [...new Set(containers.flatMap(({ image, digest }) => (digest ? programText(image, digest) : [])))],
+    ...(summary.environment?.commit && { commit: commitText(summary.environment.commit) }),
     size: formatMembersAndOthers(members, spec.endpoints.length - members),
     load: loadText(spec),
     faultsMs: summary.faults.map((fault) => {

@@ -21,6 +21,8 @@ function withoutFormerName(stored: unknown): unknown {
 const scenarioDetailsSchema = z.strictObject({
   /** The sources or the reference of each image that the network ran, with its digest. */
   programs: z.array(z.string()),
+  /** The abbreviated commit of the project, if it is a Git repository. */
+  commit: z.string().optional(),
   size: z.string(),
   load: z.string(),
   /** The time for which each fault lasted during the load, or null if its start or end was not observed. */

@@ -17,6 +17,7 @@ async function runOf(scenario: string, archive: string, image?: string) {
   if (data.spec === null) throw new Error(`${archive} has no spec`);
   for (const container of summary.members?.pods.flatMap(({ containers }) => containers) ?? [])
     container.image = image ?? container.image;
+  if (summary.environment) summary.environment.commit = { id: "a".repeat(40), hasChanges: true };
   return {
     run: summary.run,
     settings: { scenario },
@@ -59,6 +60,7 @@ test("every format of a card has the program, the load, the block time, and the 
   ];
   for (const text of formats.map((format) => format.replaceAll(/\s+|&nbsp;/g, " "))) {
     expect(text).toContain("Program: example/node:v1.2");
+    expect(text).toMatch(/Commit: a+-dirty/);
     expect(text).toContain("Load: send at 10/s");
     expect(text).toMatch(/Block time: 1\.\d+ s without a fault/);
     expect(text).toContain("18.9 s");
