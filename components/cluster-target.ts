@@ -23,6 +23,8 @@ export interface ClusterTarget {
   readonly apiServerCidr: string;
   /** The target port of the API server's Service, for NetworkPolicies. Ports 443 and 6443 are always allowed. */
   readonly apiServerPort?: number;
+  /** The deploying user may not read the logs of pods, and therefore cannot grant that permission to the conductor. */
+  readonly forbidsLogs?: true;
   /** Resolves an image name from images/table.ts to a reference that the cluster can run. */
   readonly images: (name: string) => string;
   /**

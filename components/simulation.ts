@@ -2,7 +2,7 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { dataRecordName } from "../schema/actions/upgrades.ts";
 import type { Experiment } from "../schema/experiment.ts";
-import { keepsLogs } from "../schema/logs/log-format.ts";
+import { needsLogs } from "../schema/logs/log-format.ts";
 import { withoutGroupPods } from "../schema/network/groups.ts";
 import { declaredZones, readsZoneLabels } from "../schema/placement/declared-zones.ts";
 import { endpointGroups, groupPodCount } from "../schema/placement/endpoint-groups.ts";
@@ -140,7 +140,10 @@ export class Simulation extends pulumi.ComponentResource {
         network,
         members: endpointCount,
         rootSecret,
-        keepsLogs: keepsLogs(experiment),
+        keepsLogs:
+          needsLogs(experiment) ||
+          experiment.capture?.goroutines === true ||
+          (observe.logs !== false && !target.forbidsLogs),
         wipes: faultsNeed(experiment, "volume-deletion"),
         holds,
         holdsContainers: holdsContainers(experiment),

@@ -3,6 +3,7 @@ import { requestProblems } from "./actions/request-problems.ts";
 import { upgradeProblems } from "./actions/upgrade-problems.ts";
 import { collectFindings, measureBeyond, orLess, orMore, type ValidationFinding } from "./advice/fixes.ts";
 import { toProblem } from "./advice/format-fix.ts";
+import { captureProblems } from "./capture/problems.ts";
 import { experimentRulesOf } from "./checkers/experiment-rules.ts";
 import { nameConflicts } from "./checkers/name-conflicts.ts";
 import { waiverProblems } from "./checkers/waivers.ts";
@@ -74,6 +75,7 @@ export function crossFieldProblems(written: Experiment): Problem[] {
     ...waiverProblems(experiment, system),
     ...observeProblems(experiment),
     ...logProblems(experiment),
+    ...captureProblems(written, system),
   ];
   return findings.map(toProblem);
 }

@@ -3,6 +3,7 @@ import { z } from "zod";
 import { actionSchema } from "./actions/actions.ts";
 import { requestActionSchema } from "./actions/request-action.ts";
 import { imageUpgradeSchema, withHaltLine } from "./actions/upgrades.ts";
+import { captureSchema } from "./capture/section.ts";
 import type { MeasuredSystem } from "./checkers/measured-system.ts";
 import { allCheckers } from "./checkers/registry.ts";
 import { faultSchema } from "./faults/faults.ts";
@@ -143,6 +144,7 @@ function experimentSchemaOf<D extends Definition>(definition: D, recorded = fals
         examples: ["12s"],
       }),
     observe: observeSchema,
+    capture: captureSchema.optional(),
     ttl: durationSchema({ min: "10m", max: "8760h" })
       .optional()
       .meta({

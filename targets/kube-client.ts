@@ -3,9 +3,11 @@ import {
   type ApiConstructor,
   ApiException,
   type ApiType,
+  AuthorizationV1Api,
   CoreV1Api,
   KubeConfig,
   type RequestContext,
+  type V1ResourceAttributes,
   VersionApi,
 } from "@kubernetes/client-node";
 import type { TargetConnection } from "../components/cluster-target.ts";
@@ -162,4 +164,11 @@ export async function namespaceUid(config: KubeConfig, name: string): Promise<st
   const fieldSelector = `metadata.name=${name}`;
   const { items } = await withClusterErrors(config, () => coreApi(config).listNamespace({ fieldSelector }));
   return items[0]?.metadata?.uid;
+}
+
+/** Returns true if the user of a kubeconfig has a permission in all namespaces. */
+export async function isAllowed(config: KubeConfig, resourceAttributes: V1ResourceAttributes): Promise<boolean> {
+  const api = config.makeApiClient(AuthorizationV1Api);
+  const { status } = await api.createSelfSubjectAccessReview({ body: { spec: { resourceAttributes } } });
+  return status?.allowed === true;
 }

@@ -43,10 +43,16 @@ export async function checkedProvider(
 }
 
 /** Queries a context's cluster for the properties that cannot be derived from the settings. */
-export async function queryClusterTraits(context: string): Promise<Pick<ClusterTarget, "apiServerPort">> {
+export async function queryClusterTraits(
+  context: string,
+): Promise<Pick<ClusterTarget, "apiServerPort" | "forbidsLogs">> {
   // The import is lazy because the Kubernetes client is slow to load.
   const { apiServerPort } = await import("./api-server.ts");
-  return await apiServerPort({ name: "context", kubeconfig: defaultKubeconfig(), context });
+  const { isAllowed, kubeConfigOf } = await import("./kube-client.ts");
+  const connection = { name: "context", kubeconfig: defaultKubeconfig(), context };
+  const port = await apiServerPort(connection);
+  const readsLogs = await isAllowed(kubeConfigOf(connection), { verb: "get", resource: "pods", subresource: "log" });
+  return { ...port, ...(!readsLogs && { forbidsLogs: true }) };
 }
 
 const stackLocationSchema = z.object({

@@ -259,6 +259,13 @@ export const suites = {
     setup: ["cluster"],
     covers: ["workloads/conductor/faults/{corrupt,signal-scripts}.ts"],
   },
+  /** The logs and captures of a Go program that deadlocks, and of one that crashes after 200 MB of log lines. */
+  diagnostics: {
+    level: "all",
+    include: e2e("diagnostics"),
+    setup: ["cluster"],
+    covers: ["workloads/conductor/{logs,capture,diagnostics.ts}", "schema/capture", "cli/stages/collect"],
+  },
   "container-faults": {
     level: "all",
     include: e2e("container-faults"),

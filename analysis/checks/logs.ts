@@ -10,7 +10,7 @@ import { reasons } from "./check-texts.ts";
  * Checks that the logs are complete and that each pattern could be evaluated. Otherwise, a line that an objective
  * forbids could go unnoticed.
  */
-export const logLinesCheck: ValidityCheck<CompleteRun> = ({ objectives, conductor, logged }, found) => {
+export const logLinesCheck: ValidityCheck<CompleteRun> = ({ spec, objectives, conductor, logged }, found) => {
   const judged = objectives.flatMap(({ log, min = 0, max = Number.POSITIVE_INFINITY }) =>
     log === undefined ? [] : { log, min, max, lines: logged.find((one) => one.log === log) },
   );
@@ -18,7 +18,7 @@ export const logLinesCheck: ValidityCheck<CompleteRun> = ({ objectives, conducto
   const fixes = reasons["log-lines"];
   const missing = `Some of the members' log lines may be missing: ${problem}.`;
   if (judged.length === 0) {
-    if (conductor.logs?.problem === undefined) return null;
+    if (conductor.logs?.problem === undefined || spec.logs?.isBestEffort) return null;
     found.warning(missing, fixes.fewer);
   } else if (problem !== undefined) {
     // Missing lines cannot fix a count that already exceeds its maximum, but they could make a count reach its minimum.

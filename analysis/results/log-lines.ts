@@ -59,7 +59,7 @@ class PatternCounter {
   readonly #batchMs: number;
   #remainingMs: number;
 
-  constructor(pattern: string, { batchMs, totalMs }: typeof defaultLimits) {
+  constructor(pattern: string | RegExp, { batchMs, totalMs }: typeof defaultLimits) {
     this.#matches = lineMatcher(pattern);
     this.#batchMs = batchMs;
     this.#remainingMs = totalMs;
@@ -83,14 +83,14 @@ class PatternCounter {
 /** Counts the lines that each pattern matches. */
 export async function countMatchingLines(
   folder: string,
-  patterns: readonly string[],
+  patterns: readonly (string | RegExp)[],
   limits = defaultLimits,
-  ignoredPods: readonly string[] = [],
+  isJudged: (line: LogLine) => boolean = () => true,
 ): Promise<MatchingLines[]> {
   const counters = patterns.map((log) => ({
-    log,
+    log: String(log),
     own: new PatternCounter(log, limits),
-    others: otherInterpretations(log).map((reading) => ({
+    others: (typeof log === "string" ? otherInterpretations(log) : []).map((reading) => ({
       reading,
       counter: new PatternCounter(reading.spelling, limits),
     })),
@@ -103,7 +103,7 @@ export async function countMatchingLines(
     }
   };
   for await (const line of readLogLines(folder))
-    if (!ignoredPods.includes(line.pod) && batch.push(line) === batchLines) count(batch.splice(0));
+    if (isJudged(line) && batch.push(line) === batchLines) count(batch.splice(0));
   count(batch);
   return counters.map(({ log, own, others }) => ({
     log,

@@ -181,8 +181,9 @@ export async function readRun(folder: string): Promise<RunData> {
 
   const patterns = experiment?.objectives.flatMap(({ log }) => log ?? []) ?? [];
   const exempt = spec === null ? [] : exemptPods(spec);
+  const isJudged = ({ pod, atMs }: LogLine) => !exempt.includes(pod) && atMs >= (conductor?.logs?.fromMs ?? atMs);
   const readLogs = () =>
-    readPart(folder, logFile, () => countMatchingLines(folder, [crashReport, ...patterns], undefined, exempt));
+    readPart(folder, logFile, () => countMatchingLines(folder, [crashReport, ...patterns], undefined, isJudged));
   const [crashes, ...logged] =
     conductor?.logs === undefined
       ? []

@@ -207,10 +207,13 @@ async function collectAndJudge(
   nodes: NodeObservations = { incidents: [] },
 ) {
   try {
-    const folder = await collect(request, conductor, completed, nodes);
-    // Imported lazily, because it loads slowly and is not needed earlier.
+    const collected = await collect(request, conductor, completed, nodes);
+    // Imported lazily, because they load slowly and are not needed earlier.
     const { judgeRun } = await import("./judge/judge.ts");
-    return await judgeRun(folder);
+    const { collectDiagnostics } = await import("./collect/diagnostics.ts");
+    return await judgeRun(collected.folder, null, (analysis) =>
+      collectDiagnostics(request, conductor, collected, analysis),
+    );
   } catch (error) {
     warnWhereResultsAre(request);
     const refused = fileError(error);

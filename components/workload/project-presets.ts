@@ -22,6 +22,7 @@ const definitionSchema = z.strictObject({
   extends: z.string().optional(),
   fields: z.record(z.string(), z.instanceof(z.ZodType, { error: "write a zod schema" })).optional(),
   requests: z.function().optional(),
+  captures: z.function().optional(),
   operations: z
     .array(z.string().regex(/^[a-z][a-z0-9_]{0,31}$/))
     .min(1)

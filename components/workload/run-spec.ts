@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import { peakMemberCount, removedMembers, resizeActions, sortActionsByTime } from "../../schema/actions/actions.ts";
 import type { Resizable } from "../../schema/actions/membership-api.ts";
+import { planCapture } from "../../schema/capture/section.ts";
 import { experimentRulesOf } from "../../schema/checkers/experiment-rules.ts";
 import { addedCheckersOf } from "../../schema/checkers/registry.ts";
 import type { Experiment } from "../../schema/experiment.ts";
@@ -11,7 +12,7 @@ import { type FaultEvent, isFaultEvent } from "../../schema/faults/sequences.ts"
 import { type AwaitedEvent, faultOccurrences } from "../../schema/faults/timing.ts";
 import { planProfile } from "../../schema/links/profiles.ts";
 import { relayGroupsOf } from "../../schema/links/relays.ts";
-import { keepsLogs, logLimitBytes } from "../../schema/logs/log-format.ts";
+import { planLogs } from "../../schema/logs/log-format.ts";
 import { promqlExpressionsOf } from "../../schema/observe/observe.ts";
 import { withOrdinals } from "../../schema/placement/declared-zones.ts";
 import { clientParameters, type ExperimentWithOrdinals } from "../../schema/placement/endpoint-groups.ts";
@@ -47,6 +48,7 @@ export function planRun(written: Experiment, run: string, place: RunDeployment):
   const expressions = requiredExpressions(experiment);
   const cutsLinks = faults.some((fault) => "links" in fault && shapeOf(fault).cut);
   const relayGroups = cutsLinks ? relayGroupsOf(written) : [];
+  const logs = planLogs(experiment);
   const removed = removedMembers(actions);
   const readBackFrom = systemOf(written.network).readBackFrom?.(written.network);
   const upgrades = planUpgrades(written, place);
@@ -90,7 +92,8 @@ export function planRun(written: Experiment, run: string, place: RunDeployment):
     ...(place.linkAgents === undefined ? {} : { linkAgents: { ...place.linkAgents, ...profileOf(experiment, place) } }),
     ...(relayGroups.length > 0 && { relayGroups }),
     ...(place.memberAgents && { memberAgents: place.memberAgents }),
-    ...(keepsLogs(experiment) && { logs: { limitBytes: logLimitBytes } }),
+    ...(logs && { logs }),
+    capture: planCapture(written.capture, systemOf(written.network).captures?.(written.network)),
     conductorUrl: place.conductorUrl,
     ...(expressions.length > 0 && { prometheusUrl: prometheusUrl(place.namespace), expressions }),
     ...(place.telemetry === undefined

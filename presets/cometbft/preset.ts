@@ -42,6 +42,12 @@ export const cometbftRequests = (api: ApiLocation): ChainRequests => ({
 export const cometbft = {
   name: "cometbft",
   requests: cometbftRequests,
+  captures: (api) => ({
+    status: rpcRequest(api, "status", {}),
+    peers: rpcRequest(api, "net_info", {}),
+    consensus: rpcRequest(api, "dump_consensus_state", {}),
+    pool: rpcRequest(api, "unconfirmed_txs", {}),
+  }),
   mayDiffer: [
     ...["log", "info", "codespace", "events"].map((field) => `txs_results.${field}`),
     ...["begin_block_events", "end_block_events", "finalize_block_events", "block_results.app_hash"],

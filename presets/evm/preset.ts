@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { collectFindings } from "../../schema/advice/fixes.ts";
 import { plainText } from "../../schema/files/plain-text.ts";
-import type { BuiltInPreset } from "../../schema/presets/definition.ts";
+import { type BuiltInPreset, rpcRequest } from "../../schema/presets/definition.ts";
 import { secretValue } from "../../schema/systems/custom-pods.ts";
 import { evmFinalizedRequest, evmRequests } from "./requests.ts";
 
@@ -25,6 +25,12 @@ export const evm: BuiltInPreset<typeof fields> = {
   name: "evm",
   fields,
   requests: evmRequests,
+  captures: (api) => ({
+    head: rpcRequest(api, "eth_getBlockByNumber", ["latest", true]),
+    syncing: rpcRequest(api, "eth_syncing", []),
+    peers: rpcRequest(api, "admin_peers", []),
+    pool: rpcRequest(api, "txpool_content", []),
+  }),
   finalizedRequest: evmFinalizedRequest,
   mayDiffer: ["totalDifficulty", "size", "miner", "chainId", "v"],
   operations,

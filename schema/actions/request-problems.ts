@@ -14,6 +14,31 @@ const clientSchema = z.object({
   connector: z.unknown().optional(),
 });
 
+export const requestClientOf = (network: ExperimentWithOrdinals["network"], system: AnySystem) =>
+  clientSchema.parse(network.system === "custom" ? system.client?.(network) : {});
+
+/** Returns a problem if a request names a port or a connector that does not exist. */
+export const requestReferenceProblems = (
+  { port, call }: { readonly port?: string | undefined; readonly call?: string | undefined },
+  path: string,
+  ports: readonly string[],
+  client: z.output<typeof clientSchema>,
+): ValidationFinding[] =>
+  collectFindings(
+    port !== undefined &&
+      !ports.includes(port) && {
+        path: `${path}.port`,
+        rule: `there is no port "${port}".`,
+        fix: [...ports, null].map((name) => ({ [`${path}.port`]: name })),
+      },
+    call !== undefined &&
+      client.connector === undefined && {
+        path: `${path}.call`,
+        rule: "no connector provides this function.",
+        fix: "Send an HTTP request, or add connector: !file <module> to a custom network.",
+      },
+  );
+
 /** Returns a problem for each request action that cannot be sent or cannot get a response. */
 export function requestProblems(
   { network, workload, actions, faults }: ExperimentWithOrdinals,
@@ -21,7 +46,7 @@ export function requestProblems(
   groups: readonly EndpointGroup[],
 ): ValidationFinding[] {
   const members = system.members(network);
-  const client = clientSchema.parse(network.system === "custom" ? system.client?.(network) : {});
+  const client = requestClientOf(network, system);
   const covers = (all: WrittenTarget, some: WrittenTarget) =>
     hitMemberCount(all, members) >= members && hitMemberCount(some, members) > 0;
   const intersect = (one: WrittenTarget, other: WrittenTarget) =>
@@ -31,7 +56,7 @@ export function requestProblems(
   return actions.flatMap(({ at, when, request }, index) => {
     if (request === undefined) return [];
     const path = `actions[${index}].request`;
-    const { port, call, target } = request;
+    const { target } = request;
     const receivers = [
       ...(hitMemberCount(target, members) > 0 ? [client] : []),
       ...groupsHit(target, groups).map((group) => clientSchema.parse(group.client)),
@@ -46,19 +71,8 @@ export function requestProblems(
     );
     return [
       ...memberSelectionProblems(target, { members, holders: system.holders(network) }, `${path}.target`),
+      ...requestReferenceProblems(request, path, ports, client),
       ...collectFindings(
-        port !== undefined &&
-          !ports.includes(port) && {
-            path: `${path}.port`,
-            rule: `there is no port "${port}".`,
-            fix: [...ports, null].map((name) => ({ [`${path}.port`]: name })),
-          },
-        call !== undefined &&
-          client.connector === undefined && {
-            path: `${path}.call`,
-            rule: "no connector provides this function.",
-            fix: "Send an HTTP request, or add connector: !file <module> to a custom network.",
-          },
         outage !== undefined && {
           path: `actions[${index}].at`,
           rule: `a member that receives the request is down at that time because of faults[${outage.position}].`,

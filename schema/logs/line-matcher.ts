@@ -33,9 +33,11 @@ const colorCode =
  * carriage returns are preserved if the pattern contains them. If it contains a color code or another control
  * character, it is matched against the raw line.
  *
+ * @param source A user's pattern, or one of Orrery's own, which runs on the faster native engine
  * @returns A predicate, to be called within `withTimeLimit`
  */
-export function lineMatcher(source: string): (line: string) => boolean {
+export function lineMatcher(source: string | RegExp): (line: string) => boolean {
+  if (source instanceof RegExp) return (line) => source.test(visibleText(line));
   const { test } = compilePattern(source, true); // Patterns of new experiments have already been validated.
   const tokens = tokenize(source);
   const named = tokens.map((token) => String.fromCharCode(Math.min(tokenCodePoint(token) ?? 32, 0xff))).join("");

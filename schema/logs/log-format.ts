@@ -9,7 +9,7 @@ export const logPattern = z.string().min(1).max(1_000);
 /** Returns the metric name of a `log` objective with the given pattern. */
 export const logMetric = (pattern: string): string => `log /${pattern}/`;
 
-/** One line of `logs.jsonl`, which holds the member logs of a run in the order received. */
+/** One line of `logs.jsonl`, which holds the member logs of a run. Only the lines of each container are in order. */
 export const logLineSchema = z.strictObject({
   /** Unix milliseconds on the clock of the member's node. */
   atMs: z.number(),
@@ -22,14 +22,31 @@ export type LogLine = z.output<typeof logLineSchema>;
 /** Name of the file in a run's folder. */
 export const logFile = "logs.jsonl";
 
-/** The maximum size of the logs stored for one run. */
-export const logLimitBytes = 64 * 2 ** 20;
+/** The maximum size of the logs stored for one run, and for one container if the experiment did not ask for them. */
+const limitBytes = 64 * 2 ** 20;
+const containerLimitBytes = 4 * 2 ** 20;
 
-/** Returns true if an experiment needs its member logs to be stored. */
-export const keepsLogs = ({ objectives, faults, observe }: Logging): boolean =>
+/** The settings for logs in a run specification. */
+export const logPlanSchema = z.strictObject({
+  limitBytes: z.int().positive(),
+  containerLimitBytes: z.int().positive().optional(),
+  /** The patterns of the log objectives. Their lines are kept beyond the limits. */
+  patterns: z.array(z.string()).optional(),
+  /** The experiment did not ask for logs, so the run goes on without them. */
+  isBestEffort: z.literal(true).optional(),
+});
+
+/** Returns true if an experiment asks for its member logs, or has an objective or a fault that needs them. */
+export const needsLogs = ({ objectives, faults, observe }: Logging): boolean =>
   observe.logs === true ||
   objectives.some(({ log }) => log !== undefined) ||
   faults.some(({ when }) => when !== undefined && "log" in when);
+
+/** Returns the settings for the logs of a run, or undefined if it keeps none. */
+export function planLogs(experiment: Logging): z.output<typeof logPlanSchema> | undefined {
+  if (needsLogs(experiment)) return { limitBytes, patterns: experiment.objectives.flatMap(({ log }) => log ?? []) };
+  return experiment.observe.logs === false ? undefined : { limitBytes, containerLimitBytes, isBestEffort: true };
+}
 
 interface Logging {
   readonly objectives: readonly { readonly log?: string | undefined }[];

@@ -33,8 +33,10 @@ export const restartLoopWarnings = (
   );
 
 /** The lines with which dash, ash, bash, supervisord and PM2 report that a child process crashed. */
-export const crashReport = [
-  String.raw`^(\S+: line \d+: +\d+ )?(Segmentation fault|Aborted|Bus error|Illegal instruction|Floating point exception|Killed)( \(core dumped\)|$|  )`,
-  String.raw`exited: \S+ \(.*; not expected\)`,
-  String.raw`App \[.*\] exited with code \[[1-9]`,
-].join("|");
+export const crashReport = new RegExp(
+  [
+    String.raw`^(\S+: line \d+: +\d+ )?(Segmentation fault|Aborted|Bus error|Illegal instruction|Floating point exception|Killed)( \(core dumped\)|$|  )`,
+    String.raw`exited: \S+ \(.*; not expected\)`,
+    String.raw`App \[.*\] exited with code \[[1-9]`,
+  ].join("|"),
+);

@@ -69,6 +69,9 @@ export type PodRecord = z.output<typeof podRecordSchema>;
 export const isReadyPod = ({ readyAtMs, containers }: PodRecord): boolean =>
   readyAtMs !== null && containers.every(({ unreadySinceMs }) => unreadySinceMs === undefined);
 
+/** Returns true if a pod is not ready or has had an exit. Such pods are examined first if there are too many. */
+export const isDamagedPod = (record: PodRecord): boolean => !isReadyPod(record) || record.ends.length > 0;
+
 export const watchedPodsSchema = z.strictObject({
   pods: z.array(podRecordSchema),
   /** The reason why the conductor may have missed pod events. Absent if it observed all of them. */

@@ -35,7 +35,10 @@ export const observeSchema = z
     logs: z
       .boolean()
       .optional()
-      .meta({ description: "Store member logs, up to 64 MiB. Log objectives enable this automatically." }),
+      .meta({
+        description:
+          "By default, up to 4 MiB of the log of each container are stored. `true` raises the limit to 64 MiB for all containers together, and `false` stores none. Log objectives and triggers imply `true`.",
+      }),
     traces: tracesSchema.optional(),
     replication: replicationSchema.optional(),
     earlierWrites: z.boolean().optional().meta({

@@ -1,6 +1,8 @@
 /** The definition of a chain preset. See docs/guides/presets.md. */
+
 import type { z } from "zod";
 import type { ValidationFinding } from "../advice/fixes.ts";
+import type { CaptureRequests } from "../capture/section.ts";
 import type { ChainRequests, chainRequests } from "../systems/custom-chain.ts";
 import type { NeededSecret } from "../systems/system.ts";
 
@@ -22,6 +24,8 @@ export interface ChainPreset<Fields extends z.ZodRawShape = z.ZodRawShape> {
   readonly fields?: Fields;
   /** Returns requests in the form in which an experiment has them under `network.chain`. */
   requests?(settings: PresetSettings<Fields>): Partial<z.input<typeof chainRequests>>;
+  /** Returns the requests whose responses are saved from a network that failed, as under `capture.requests`. */
+  captures?(settings: PresetSettings<Fields>): CaptureRequests;
   /** The operations of the preset's driver. Each submits one transaction. */
   readonly operations?: readonly string[];
   /** Returns the address of a 32-byte private key. If it is defined, the pods get the addresses to fund. */

@@ -48,6 +48,10 @@ export function storePreset(preset: BuiltInPreset & Pick<RegisteredPreset, "driv
     ...(base?.finalizedRequest && { finalizedRequest: base.finalizedRequest }),
     ...preset,
     requests,
+    captures: (settings) => ({
+      ...base?.captures?.({ ...defaultSettingsOf(base), ...settings }),
+      ...preset.captures?.(settings),
+    }),
     supplied: Object.keys(requests(defaults)),
     wholeAnswersFrom: preset.mayDiffer === undefined ? inherited : preset.name,
   });

@@ -18,7 +18,8 @@ import { replayEvidenceSchema } from "./replay.ts";
  * - `conductor.json` ({@link conductorResultSchema}): the start time, workers, fault evidence and network pods.
  * - `environment.json` (see environment.ts).
  * - `traces.json` and `metrics.json` (see telemetry-files.ts), if the experiment enables traces or Prometheus.
- * - `logs.jsonl` (see schema/logs/log-format.ts), if the experiment stores member logs.
+ * - `logs.jsonl` (see schema/logs/log-format.ts), unless the experiment turns logs off.
+ * - `diagnostics.json` (see diagnostics.ts), and the files in `captures/` that it lists.
  * - `summary.json` (see summary.ts) and `report.html`, which analysis/ generates from the files above.
  */
 export const workerResultVersion = "orrery/worker/v1";
@@ -374,8 +375,15 @@ export const conductorResultSchema = z.strictObject({
   members: watchedPodsSchema.optional(),
   /** Absent in older results, and if no memory was sampled. */
   memory: z.array(memorySeriesSchema).optional(),
-  /** Present if member logs were stored. `problem` is the reason why lines may be missing, if any. */
-  logs: z.strictObject({ problem: z.string().optional() }).optional(),
+  /** Present if member logs were stored. */
+  logs: z
+    .strictObject({
+      /** Earlier lines are from before the run, and are not judged. Absent in older results, which have no such lines. */
+      fromMs: z.number().optional(),
+      /** The reason why lines may be missing, if any. */
+      problem: z.string().optional(),
+    })
+    .optional(),
   /** The reason why the load was stopped during the warm-up. Absent if the run continued. */
   endedInWarmUp: z.string().optional(),
   /** The uncaught exceptions of `network.connector`. Absent if there were none. */

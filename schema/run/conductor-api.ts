@@ -29,6 +29,8 @@ export type PhaseName = (typeof phaseNames)[number];
  * - `POST stop`: ends an abandoned run and its faults. Returns 204.
  * - `POST end` {@link endRequestSchema}: ends the load of a run that is already invalid, and keeps its results.
  *   Returns 204.
+ * - `POST diagnostics` {@link diagnosticsRequestSchema}: adds captures and log lines to the files of a run that did not
+ *   pass. Returns 202 until they are stored, and then 204. Returns 409 once another run has used the network.
  * - `GET  status`: returns {@link runStatusSchema}. With `?brief`, faults have `linkGroups` but no `links`.
  *   With `?pods`, it also has `unreadyPods`.
  * - `GET  files`: returns {@link fileListSchema}. `GET files/<path>` returns the raw file.
@@ -39,6 +41,14 @@ export const joinReplySchema = z.strictObject({
   startAtMs: z.number(),
 });
 export const endRequestSchema = z.strictObject({ reason: z.string().min(1) });
+export const maxDiagnosedMoments = 100;
+export const diagnosticsRequestSchema = z.strictObject({
+  /** The times of the violations, in Unix milliseconds. */
+  momentsMs: z.array(z.number()).max(maxDiagnosedMoments),
+  /** The network will be destroyed, so a capture may end its programs. */
+  isDestroyed: z.boolean(),
+});
+export type DiagnosticsRequest = z.output<typeof diagnosticsRequestSchema>;
 export const timeReplySchema = z.strictObject({ receivedAtMs: z.number(), sentAtMs: z.number() });
 
 export const progressSchema = z.strictObject({
@@ -65,6 +75,8 @@ export const progressSchema = z.strictObject({
   recovery: z
     .strictObject({
       waitsFor: z.strictObject({ name: z.string(), untilMs: z.number(), others: z.int().min(0) }).optional(),
+      /** A subject has missed its deadline. */
+      isViolated: z.literal(true).optional(),
     })
     .optional(),
   /** A checker has seen a violation that no objective can allow. */

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { capturePlanSchema } from "../capture/plan.ts";
 import { storedCrashPoint } from "../faults/crash-points.ts";
 import { faultForMs, faultTarget } from "../faults/evidence.ts";
 import { memberFaultKinds, storedParameters } from "../faults/faults.ts";
@@ -6,6 +7,7 @@ import { linkFaultKinds } from "../faults/link-faults.ts";
 import { crashKindSchema } from "../faults/member-faults.ts";
 import { plannedFaultEventSchema } from "../faults/sequences.ts";
 import { externalLinkShaperSchema, linkChoiceSchema, linkProfileSchema, linkShapeSchema } from "../links/links.ts";
+import { logPlanSchema } from "../logs/log-format.ts";
 import { isGroupPod } from "../network/groups.ts";
 import { honestMembers, isExempt, isTwin } from "../network/validators.ts";
 
@@ -324,8 +326,10 @@ export const runSpecSchema = z.strictObject({
   checkers: z.array(z.string()).optional(),
   /** The load ends when a worker reports a violation. */
   stopOnViolation: z.literal(true).optional(),
-  /** Present if member logs are stored, up to `limitBytes`. */
-  logs: z.strictObject({ limitBytes: z.int().positive() }).optional(),
+  /** Present if member logs are stored. */
+  logs: logPlanSchema.optional(),
+  /** Absent in older specs. */
+  capture: capturePlanSchema.optional(),
   conductorUrl: z.url(),
   /** Present if objectives or faults have PromQL expressions. */
   prometheusUrl: z.url().optional(),

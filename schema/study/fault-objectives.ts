@@ -5,7 +5,7 @@ import type { Objective } from "../objectives/objectives.ts";
 import { systemOf } from "../systems/index.ts";
 
 /** Logs explain a failure that may not occur again. The other features would only slow down the runs. */
-export const minimalObserve = ({ observe }: Experiment) => (observe.logs === true ? { logs: true } : {});
+export const minimalObserve = ({ observe }: Experiment) => (observe.logs === undefined ? {} : { logs: observe.logs });
 
 /** An objective in the form in which it is written in an experiment file. */
 export type WrittenObjective = Readonly<Record<string, string | number>>;

@@ -11,7 +11,7 @@ export const defaultRepeat = 3;
 
 /** The fields that a fault search sets itself, and the sections that contain them. */
 const searchedFields =
-  /^(faults|actions|objectives|observe|recover|prepareFor|stopOnViolation|workload\.phases)\b|^workload$/;
+  /^(faults|actions|objectives|observe|capture|recover|prepareFor|stopOnViolation|workload\.phases)\b|^workload$/;
 
 export const studyError = (document: YamlDocument, path: Path, rule: string, fix: string): InputError =>
   new InputError([withSourceLocation({ segments: path, path: path.join("."), rule, fix }, document.locate)]);

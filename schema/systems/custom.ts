@@ -238,6 +238,10 @@ export const custom = defineSystem({
     ...(presetOf(chain)?.preset.operations && { preset: presetClientOf(chain) }),
     ...(hasWholeAnswers({ chain, groups }) && { wholeAnswers: wholeAnswersOf({ chain, groups }) }),
   }),
+  captures: ({ chain }) => {
+    const use = presetOf(chain);
+    return use?.preset.captures?.(use.settings);
+  },
   finality: ({ chain }) => ({
     depth: typeof chain?.final === "object" && "depth" in chain.final ? chain.final.depth : 0,
     settle: chain?.settle,

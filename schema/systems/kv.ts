@@ -20,6 +20,7 @@ export const kv = defineSystem({
   judged: { lost_writes: ["put", "delete"], linearizable: ["get"] },
   faults: [...commonFaultKinds, ...volumeFaultKinds],
   linearizable: true,
+  captures: () => ({ status: { get: "/status" } }),
   series: [
     {
       name: "kv_requests_per_second",

@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { commonFaultKinds, volumeFaultKinds } from "../faults/faults.ts";
+import { rpcRequest } from "../presets/definition.ts";
 import { referenceLimitMs } from "../run/spec.ts";
 import { sizeSchema } from "../units.ts";
 import { scaleDownProblems } from "./quorum-changes.ts";
@@ -37,6 +38,11 @@ export const quorum = defineSystem({
   writes: quorumWrites,
   judged: { lost_writes: ["contract_call"] },
   hasBlocks: true,
+  captures: () => ({
+    head: rpcRequest({}, "eth_getBlockByNumber", ["latest", false]),
+    "peer-count": rpcRequest({}, "net_peerCount", []),
+    pool: rpcRequest({}, "txpool_content", []),
+  }),
   validators: { weights: [], twins: [] },
   described: (section) => ({ operations, writes: quorumWrites, validators: validatorsIn(section) }),
   // A minority of k Clique signers seals at most k blocks of difficulty 2, which outweigh at most 2k blocks of the others.

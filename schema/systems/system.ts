@@ -1,6 +1,7 @@
 import { z } from "zod";
 import type { Upgrade } from "../actions/upgrades.ts";
 import type { ValidationFinding } from "../advice/fixes.ts";
+import type { CaptureRequests } from "../capture/section.ts";
 import type { MeasuredSystem } from "../checkers/measured-system.ts";
 import type { Edit, Problem } from "../errors.ts";
 import type { FaultKind, MemberFaultKind } from "../faults/faults.ts";
@@ -149,6 +150,8 @@ export interface SystemDefinition<
   readonly described?: (network: Readonly<Record<string, unknown>>) => Described;
   /** Returns the parts of the section that the drivers and the conductor need in addition to the member endpoints. */
   readonly client?: (network: z.output<Network>) => Readonly<Record<string, unknown>>;
+  /** Returns the requests whose responses are saved from each member of a network that failed. */
+  readonly captures?: (network: z.output<Network>) => CaptureRequests | undefined;
   /** For systems with `hasBlocks`: how blocks become final. */
   readonly finality?: (network: z.output<Network>) => {
     /** The number of blocks on top of a final block. */

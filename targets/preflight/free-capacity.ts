@@ -1,6 +1,5 @@
 import {
   ApiException,
-  AuthorizationV1Api,
   CoreV1Api,
   type KubeConfig,
   StorageV1Api,
@@ -9,7 +8,7 @@ import {
 } from "@kubernetes/client-node";
 import { hasOrreryLabels, instanceLabel } from "../../components/kubernetes/labels.ts";
 import type { Toleration } from "../../schema/placement/section.ts";
-import { serverVersion, withClusterErrors } from "../kube-client.ts";
+import { isAllowed, serverVersion, withClusterErrors } from "../kube-client.ts";
 import { type PodSpec, quantityToNumber, requestsOf, sum } from "./resource-requirements.ts";
 
 /** An amount of CPU, in cores, and memory, in bytes. */
@@ -138,23 +137,14 @@ function usageByExperiment(pods: readonly V1Pod[]): FreeCapacity["holders"] {
 
 /** Returns the permissions that every experiment needs and this user lacks. */
 async function missingPermissions(config: KubeConfig): Promise<string[]> {
-  const api = config.makeApiClient(AuthorizationV1Api);
   const required = [
     { group: "", resource: "namespaces" },
     { group: "apps", resource: "statefulsets" },
     { group: "batch", resource: "jobs" },
     { group: "rbac.authorization.k8s.io", resource: "roles" },
   ];
-  const reviews = await Promise.all(
-    required.map(({ group, resource }) =>
-      api.createSelfSubjectAccessReview({
-        body: { spec: { resourceAttributes: { verb: "create", group, resource } } },
-      }),
-    ),
-  );
-  return required
-    .filter((_, index) => reviews[index]?.status?.allowed !== true)
-    .map(({ resource }) => `create ${resource}`);
+  const allowed = await Promise.all(required.map((one) => isAllowed(config, { verb: "create", ...one })));
+  return required.filter((_, index) => !allowed[index]).map(({ resource }) => `create ${resource}`);
 }
 
 /** Returns the nodes that accept pods with these tolerations. */

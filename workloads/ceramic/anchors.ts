@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Measurements } from "../../schema/results/run-files.ts";
+import { mapLimited } from "../core/map-limited.ts";
 import { type Random, seededRandom } from "../core/random.ts";
 import type { CeramicPeer } from "./peer.ts";
-import { mapLimited } from "./setup.ts";
 
 /** A created document, and the peer that created it and requests its anchor. */
 export interface CreatedDocument {

@@ -1,10 +1,11 @@
 import { encodeCar } from "../../nodes/shared/car.ts";
 import type { Connector, OperationContext, Outcome } from "../core/connector.ts";
+import { mapLimited } from "../core/map-limited.ts";
 import { derivedSeed, Signer } from "./did.ts";
 import { modelDefinition, newContent } from "./documents.ts";
 import { createBlock, type IpfsBlock, IpfsPeer } from "./ipfs.ts";
 import { outcomeOf } from "./peer.ts";
-import { mapLimited, peerOf, retryUntil, type SetupContext } from "./setup.ts";
+import { peerOf, retryUntil, type SetupContext } from "./setup.ts";
 import { documentGenesis, modelGenesis, streamId, streamTypes } from "./streams.ts";
 
 const readBackLimitMs = 15_000;

@@ -6,6 +6,7 @@ import type { z } from "zod";
 import type { RunSpec } from "../../schema/run/spec.ts";
 import { setUpLimitMs } from "../../schema/run/time-limits.ts";
 import type { ceramicParameters, DocumentShape } from "../../schema/systems/ceramic-workload.ts";
+import { mapLimited } from "../core/map-limited.ts";
 import { hashText, type Random, seededRandom } from "../core/random.ts";
 import type { Author, AuthoredDocument } from "./authors.ts";
 import { derivedSeed, Signer } from "./did.ts";
@@ -180,21 +181,4 @@ export async function retryUntil<T>(
     }
     await sleep(retryDelayMs);
   }
-}
-
-/** Maps a list with at most `limit` concurrent calls, and returns the results in order. */
-export async function mapLimited<A, B>(
-  list: readonly A[],
-  work: (item: A, index: number) => Promise<B>,
-  limit = 4,
-): Promise<B[]> {
-  const results: B[] = [];
-  const entries = list.entries();
-  const processEntries = async (): Promise<void> => {
-    for (const [index, item] of entries) {
-      results[index] = await work(item, index);
-    }
-  };
-  await Promise.all(Array.from({ length: limit }, processEntries));
-  return results;
 }

@@ -115,6 +115,8 @@ export interface LogRequest {
    * Which log to read: the log before the last restart, a snapshot of the current log, or a stream of the current log.
    */
   readonly part: "previous" | "current" | "follow";
+  /** Limits the response to the last lines of the log. */
+  readonly tailLines?: number;
 }
 
 /** A line of a container log. `at` is the kubelet's timestamp, a string that sorts chronologically. */

@@ -116,7 +116,7 @@ export class Kubernetes {
    */
   async *logLines(
     namespace: string,
-    { pod, container, fromMs, part }: LogRequest,
+    { pod, container, fromMs, part, tailLines }: LogRequest,
     signal: AbortSignal,
   ): AsyncGenerator<LoggedLine> {
     const query = new URLSearchParams({
@@ -124,6 +124,7 @@ export class Kubernetes {
       follow: `${part === "follow"}`,
       previous: `${part === "previous"}`,
       timestamps: "true",
+      ...(tailLines !== undefined && { tailLines: String(tailLines) }),
       sinceTime: new Date(fromMs).toISOString().replace(/\.\d+/, ""),
     });
     const path = `/api/v1/namespaces/${namespace}/pods/${pod}/log?${query}`;

@@ -69,10 +69,11 @@ export interface Retention {
 }
 
 const partSuffix = ".part";
+const spareShare = 0.25;
 
 /**
- * One run's folder on the volume: `state.json`, and `files/` with the uploaded files. Every file appears atomically,
- * and files in `files/` are never modified.
+ * One run's folder on the volume: `state.json`, `files/` with the results, and `spool/` with the unabridged logs. Every
+ * file in `files/` appears atomically. Only the logs and the index of the diagnostics are ever replaced.
  */
 export class RunStore {
   readonly #folder: string;
@@ -185,10 +186,29 @@ export class RunStore {
     return `${target}${partSuffix}`;
   }
 
-  async finish(path: string): Promise<void> {
-    const target = this.#pathOf(path);
-    await rename(`${target}${partSuffix}`, target);
+  async finish(path: string, finalPath = path): Promise<void> {
+    const target = this.#pathOf(finalPath);
+    await rename(`${this.#pathOf(path)}${partSuffix}`, target);
     await syncFolder(dirname(target));
+  }
+
+  /** Creates an empty folder for the log spool, and reports whether an earlier conductor had left one. */
+  async createSpool(): Promise<{ readonly folder: string; readonly existed: boolean }> {
+    const folder = join(this.#folder, "spool");
+    const existed = (await stat(folder).catch(ignoreNotFound)) !== undefined;
+    await this.removeSpool();
+    await mkdir(folder, { recursive: true });
+    return { folder, existed };
+  }
+
+  async removeSpool(): Promise<void> {
+    await rm(join(this.#folder, "spool"), { recursive: true, force: true });
+  }
+
+  /** Returns the space that the spool or a capture may take, so that the workers can still upload their results. */
+  async spareBytes(): Promise<number> {
+    const { bavail, bsize } = await statfs(this.#folder);
+    return Math.floor(spareShare * bavail * bsize);
   }
 
   /** Returns all stored files, sorted by path. */

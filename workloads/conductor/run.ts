@@ -7,8 +7,8 @@ import type { Progress, RunStatus } from "../../schema/run/conductor-api.ts";
 import { type RunSpec, runSpecSchema } from "../../schema/run/spec.ts";
 import { barrierLimitMs } from "../../schema/run/time-limits.ts";
 import { recordUserExceptions } from "../core/uncaught-exceptions.ts";
-import { collectMemberLogs } from "./collect-member-logs.ts";
 import { conductorResultOf, type FinalObservations } from "./conductor-result.ts";
+import { RunDiagnostics } from "./diagnostics.ts";
 import { EventWatch } from "./event-watch.ts";
 import { releaseUnstarted } from "./faults/start.ts";
 import { findExternalChange, podNoticesOf } from "./interference.ts";
@@ -20,6 +20,7 @@ import { checkPrometheus } from "./prometheus.ts";
 import { RequestError } from "./request-error.ts";
 import { initialRunState, type RunState, type RunStore } from "./result-store.ts";
 import { runDeadlineMs, runDurationMs } from "./run-times.ts";
+import { RunWorkers } from "./run-workers.ts";
 import { prepareFaults, type RunDependencies, ScheduledFaults } from "./scheduled-faults.ts";
 import { RunVersions } from "./upgrades/run-versions.ts";
 import { SecondStartBarrier } from "./upgrades/second-start-barrier.ts";
@@ -36,13 +37,6 @@ const faultGraceMs = 5_000;
 
 const abortedReason = "it was aborted";
 
-interface WorkerActivity {
-  lastSeenAtMs: number | null;
-  progress: Progress | null;
-}
-
-type WorkerState = RunState["workers"][number];
-
 /**
  * The lifecycle of one run, from the first worker joining to the conductor's results. Data that must survive a restart
  * is in `state`.
@@ -50,9 +44,10 @@ type WorkerState = RunState["workers"][number];
 export class Run {
   readonly spec: RunSpec;
   readonly store: RunStore;
+  readonly diagnostics: RunDiagnostics;
   readonly #state: RunState;
   readonly #dependencies: RunDependencies;
-  readonly #activity: WorkerActivity[];
+  readonly #workers: RunWorkers;
   readonly #started = Promise.withResolvers<number | undefined>();
   readonly #allDone = Promise.withResolvers<void>();
   readonly #over = new AbortController();
@@ -76,7 +71,8 @@ export class Run {
     this.store = store;
     this.#dependencies = dependencies;
     this.#state = state ?? initialRunState(this.spec);
-    this.#activity = this.#state.workers.map(() => ({ lastSeenAtMs: null, progress: null }));
+    this.#workers = new RunWorkers(this.spec.run, this.#state.workers, dependencies.now);
+    this.diagnostics = new RunDiagnostics(this.spec, this.#state, store, dependencies);
     this.#userExceptions = this.complete ? () => [] : recordUserExceptions();
     this.#versions = new RunVersions(this.spec, this.#state, { ...dependencies, save: () => this.#save() });
     this.#started.promise.catch(() => undefined);
@@ -93,7 +89,7 @@ export class Run {
    * @returns the shared start time, or undefined if it is not known yet
    */
   async join(index: number, who: { readonly pod: string; readonly node: string }, limitMs: number) {
-    const worker = this.#worker(index);
+    const worker = this.#workers.require(index);
     if (worker.pod !== null && worker.pod !== who.pod) {
       throw new RequestError(409, `worker ${index} is already ${worker.pod}; ${who.pod} cannot replace it`);
     }
@@ -106,11 +102,11 @@ export class Run {
         this.#state.firstJoinAtMs = nowMs;
         void this.#abandonAtBarrier(nowMs + barrierLimitMs);
       }
-      const isLast = this.#haveAllJoined();
+      const isLast = this.#workers.missing.length === 0;
       await this.#save();
       if (isLast) started = this.#start().then(() => this.#started.promise);
     }
-    this.#markSeen(index);
+    this.#workers.markSeen(index);
     const startAtMs = await Promise.race([started, sleep(limitMs)]);
     if (startAtMs === undefined && this.complete) {
       throw new RequestError(410, `run ${this.spec.run} was abandoned: ${this.#problem ?? "not every worker joined"}`);
@@ -124,9 +120,10 @@ export class Run {
    * @throws RequestError if the run has ended or is ending early, which makes the worker stop its load
    */
   progress(index: number, progress: Progress): void {
-    this.#worker(index);
+    this.#workers.require(index);
     this.#assertActive();
-    this.#markSeen(index).progress = progress;
+    this.#workers.markSeen(index, progress);
+    this.diagnostics.observe(progress);
     if (this.spec.stopOnViolation === true && progress.violation === true) this.#endsEarly ??= "a violation";
     const change = index === 0 && this.#isWarmingUp() ? findExternalChange(this.spec, this.#state) : undefined;
     if (change !== undefined) this.endInWarmUp(change);
@@ -158,17 +155,16 @@ export class Run {
 
   /** Records that a worker is ready for its final checks, and returns true once it may start them. */
   reachSecondStart(index: number): boolean {
-    this.#worker(index);
+    this.#workers.require(index);
     this.#assertActive();
     if (this.#secondStart === undefined) throw new RequestError(409, `run ${this.spec.run} has not started`);
     if (this.#endsEarly || this.#problem) return true;
-    const finished = this.#state.workers.flatMap(({ doneAtMs }, other) => (doneAtMs === null ? [] : other));
-    return this.#secondStart.arrive([index, ...finished]);
+    return this.#secondStart.arrive([index, ...this.#workers.finished]);
   }
 
   async done(index: number): Promise<void> {
-    const worker = this.#worker(index);
-    this.#markSeen(index);
+    const worker = this.#workers.require(index);
+    this.#workers.markSeen(index);
     if (worker.doneAtMs !== null) {
       return;
     }
@@ -180,7 +176,7 @@ export class Run {
     }
     worker.doneAtMs = this.#dependencies.now();
     await this.#save();
-    if (this.#state.workers.every(({ doneAtMs }) => doneAtMs !== null)) {
+    if (this.#workers.areAllDone) {
       this.#allDone.resolve();
     }
   }
@@ -220,13 +216,7 @@ export class Run {
       state: this.complete ? "complete" : startAtMs === null ? "waiting" : running ? "running" : "collecting",
       startAtMs,
       nowMs,
-      workers: this.#state.workers.map(({ joinedAtMs, doneAtMs }, index) => ({
-        index,
-        joinedAtMs,
-        doneAtMs,
-        lastSeenAtMs: this.#activity[index]?.lastSeenAtMs ?? null,
-        progress: this.#activity[index]?.progress ?? null,
-      })),
+      workers: this.#workers.status(),
       faults: this.#state.faults,
       ...(this.#problem === undefined ? {} : { problem: this.#problem }),
       ...(this.#versions.activity !== undefined && { activity: this.#versions.activity }),
@@ -253,22 +243,18 @@ export class Run {
       this.fail(abortedReason);
       this.#over.abort();
     }
-    if (this.#state.workers.every(({ doneAtMs }) => doneAtMs !== null)) {
+    if (this.#workers.areAllDone) {
       this.#allDone.resolve();
     }
     if (this.#state.startAtMs !== null) {
       this.#launch(this.#state.startAtMs);
     } else if (this.#state.stopped) {
       void this.#abandon();
-    } else if (this.#haveAllJoined()) {
+    } else if (this.#workers.missing.length === 0) {
       void this.#start();
     } else if (this.#state.firstJoinAtMs !== null) {
       void this.#abandonAtBarrier(this.#state.firstJoinAtMs + barrierLimitMs);
     }
-  }
-
-  #haveAllJoined(): boolean {
-    return this.#state.workers.every(({ joinedAtMs }) => joinedAtMs !== null);
   }
 
   /** Runs the preflight checks and prepares the faults, then sets the start time and launches the run. */
@@ -304,7 +290,7 @@ export class Run {
     setMaxListeners(0, over); // Each member of a fault may add a listener.
     const events = new EventWatch({
       now: this.#dependencies.now,
-      progress: () => this.#activity.flatMap(({ progress }) => progress ?? []),
+      progress: () => this.#workers.latestProgress,
       prometheusUrl: this.spec.prometheusUrl,
     });
     this.#faults = new ScheduledFaults(this.spec, this.#state, startAtMs, this.#dependencies, {
@@ -320,16 +306,12 @@ export class Run {
       over,
       restart: () => this.#versions.startAgain(over),
     });
-    const { pods } = this.#state;
-    void this.#end(
-      startAtMs,
-      this.#faults,
-      collectMemberLogs(this.spec, pods, this.store, { ...this.#dependencies, notice: events.notice }),
-    );
+    this.diagnostics.start(startAtMs, events.notice);
+    void this.#end(startAtMs, this.#faults);
   }
 
   /** Completes the run when all workers are done, the run is stopped, or its deadline passes. */
-  async #end(startAtMs: number, faults: ScheduledFaults, endLogs: ReturnType<typeof collectMemberLogs>): Promise<void> {
+  async #end(startAtMs: number, faults: ScheduledFaults): Promise<void> {
     const timer = new AbortController();
     const signal = AbortSignal.any([timer.signal, this.#over.signal]);
     const limitMs = runDeadlineMs(this.spec, startAtMs) - this.#dependencies.now();
@@ -340,9 +322,10 @@ export class Run {
     if (!this.#endsEarly) await Promise.race([faults.done, sleep(faultGraceMs)]);
     this.#over.abort();
     await this.#secondStart?.ended;
-    const logs = await endLogs();
+    const storeLogs = await this.diagnostics.endLogs();
     const memory = await sampling;
     const observed = { ...(await faults.end()), ...(memory.length > 0 && { memory }) };
+    const logs = await storeLogs();
     const { signal: stopped } = this.#stopped;
     if (!this.#state.stopped) await this.#versions.examineStartFailure(stopped);
     const replays = this.#endsEarly || this.#problem ? undefined : await this.#versions.afterLoad(stopped);
@@ -355,7 +338,7 @@ export class Run {
       sleep(Math.max(0, atMs - this.#dependencies.now()), undefined, { ref: false }),
     ]);
     if (this.#faults === undefined && !this.complete) {
-      const missing = this.#state.workers.flatMap(({ joinedAtMs }, index) => (joinedAtMs === null ? index : []));
+      const { missing } = this.#workers;
       log("error", "workers are missing at the barrier; the run is abandoned", { run: this.spec.run, missing });
       await this.#abandon();
     }
@@ -391,23 +374,6 @@ export class Run {
     if (this.complete || this.#over.signal.aborted) {
       throw new RequestError(410, `run ${this.spec.run} is over`);
     }
-  }
-
-  #worker(index: number): WorkerState {
-    const worker = this.#state.workers[index];
-    if (worker === undefined) {
-      throw new RequestError(
-        404,
-        `run ${this.spec.run} has ${this.spec.workers} workers, numbered from 0; there is no worker ${index}`,
-      );
-    }
-    return worker;
-  }
-
-  #markSeen(index: number): WorkerActivity {
-    const seen = this.#activity[index] ?? { lastSeenAtMs: null, progress: null };
-    seen.lastSeenAtMs = this.#dependencies.now();
-    return seen;
   }
 
   async #save(): Promise<void> {

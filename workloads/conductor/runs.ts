@@ -59,11 +59,17 @@ export class Runs {
 
   /**
    * Stops all other runs. A network has one run at a time. Any others were left behind by a command that could not stop
-   * them, and their faults would affect the new run.
+   * them, and their faults would affect the new run. Complete runs give up their spooled logs.
    */
   async stopOthers(wanted: Run): Promise<void> {
-    const others = (await this.all()).filter((run) => run !== wanted && !run.complete);
-    await Promise.all(others.map((run) => run.stop()));
+    const others = (await this.all()).filter((run) => run !== wanted);
+    await Promise.all(others.map((run) => (run.complete ? run.diagnostics.release() : run.stop())));
+  }
+
+  /** Returns true if the network is still as a complete run left it, because no worker has joined another run since. */
+  async isLatest(run: Run): Promise<boolean> {
+    const lastJoinMs = (one: Run) => Math.max(...one.status().workers.map(({ joinedAtMs }) => joinedAtMs ?? 0));
+    return run.complete && (await this.all()).every((other) => lastJoinMs(other) <= lastJoinMs(run));
   }
 
   /** Removes the oldest completed runs, whose results were collected long ago, to free space for a new run. */

@@ -1,13 +1,20 @@
 import { createReadStream } from "node:fs";
 import { Readable } from "node:stream";
 import type { ReadableStream } from "node:stream/web";
+import { setTimeout as sleep } from "node:timers/promises";
 import { type Context, Hono } from "hono";
 import { z } from "zod";
 import { log } from "../../nodes/shared/log.ts";
 import { membersRequestSchema } from "../../schema/actions/membership-api.ts";
 import { messageOf } from "../../schema/errors.ts";
 import { withLinkList } from "../../schema/links/link-set.ts";
-import { endRequestSchema, joinRequestSchema, progressSchema, runTokenHeader } from "../../schema/run/conductor-api.ts";
+import {
+  diagnosticsRequestSchema,
+  endRequestSchema,
+  joinRequestSchema,
+  progressSchema,
+  runTokenHeader,
+} from "../../schema/run/conductor-api.ts";
 import type { Kubernetes } from "./kubernetes.ts";
 import type { MembershipController } from "./membership.ts";
 import { metricsText } from "./metrics.ts";
@@ -32,6 +39,7 @@ type Variables = { run: Run };
 type RunContext = Context<{ Variables: Variables }>;
 
 const runPath = "/v1/runs/:run{[a-z0-9][a-z0-9-]{0,47}}";
+const diagnosticsPollMs = 5_000;
 const digestPattern = /^[0-9a-f]{64}$/;
 
 /** Creates the conductor's HTTP API, which schema/run/spec.ts and schema/actions/membership-api.ts specify. */
@@ -109,6 +117,7 @@ export function createServer({
     context.var.run.endInWarmUp(endRequestSchema.parse(await context.req.json()).reason);
     return context.body(null, 204);
   });
+  app.post(`${runPath}/diagnostics`, (context) => handleDiagnostics(context, runs));
   app.get(`${runPath}/status`, (context) => {
     const { run } = context.var;
     const status = {
@@ -142,6 +151,16 @@ export function createServer({
 }
 
 const workerOf = (context: RunContext): number => Number(context.req.param("worker"));
+
+async function handleDiagnostics(context: RunContext, runs: Runs): Promise<Response> {
+  const { run } = context.var;
+  const request = diagnosticsRequestSchema.parse(await context.req.json());
+  if (!(await runs.isLatest(run))) {
+    throw new RequestError(409, `run ${run.spec.run} is not complete, or another run has used the network since`);
+  }
+  const saved = run.diagnostics.afterVerdict(request).then(() => true);
+  return context.body(null, (await Promise.race([saved, sleep(diagnosticsPollMs, false)])) ? 204 : 202);
+}
 
 async function handleUpload(context: RunContext): Promise<Response> {
   const { run } = context.var;

@@ -82,7 +82,7 @@ export class RecoveryPhase {
         if (last.pending.length > 0) last = await this.#check();
       }
     } finally {
-      this.progress = {};
+      this.#report([]);
       this.#sender?.load.stop();
       ended.abort();
     }
@@ -109,9 +109,15 @@ export class RecoveryPhase {
     const pending: readonly PendingSubject[] = lacksFaults
       ? [{ name: "the conductor", untilMs }]
       : state.pending.filter(() => !isDecided);
-    const [first] = pending;
-    this.progress = first ? { waitsFor: { name: first.name, untilMs: first.untilMs, others: pending.length - 1 } } : {};
+    this.#report(pending);
     return { nowMs, settledMs, pending, isStartup: state.isStartup, tookMs: this.#nowMs - nowMs };
+  }
+
+  #report([first, ...others]: readonly PendingSubject[]): void {
+    this.progress = {
+      ...(first && { waitsFor: { name: first.name, untilMs: first.untilMs, others: others.length } }),
+      ...(this.#violatedAtMs !== undefined && { isViolated: true }),
+    };
   }
 
   /** Returns the progress of each other worker that is still active. */

@@ -1,25 +1,34 @@
 import { join } from "node:path";
+import { ApiException } from "@kubernetes/client-node";
 import { writeAtomically } from "../../../analysis/write-atomically.ts";
 import { namespaceOf } from "../../../components/names.ts";
 import { messageOf } from "../../../schema/errors.ts";
+import { logFile, needsLogs } from "../../../schema/logs/log-format.ts";
 import type { NodeObservations } from "../../../schema/results/node-incidents.ts";
 import type { RunStatus } from "../../../schema/run/conductor-api.ts";
-import { kubeConfigOf } from "../../../targets/kube-client.ts";
+import { coreApi, kubeConfigOf } from "../../../targets/kube-client.ts";
 import { retryClusterRequest } from "../../cluster/retry.ts";
 import { savedProjectCommit } from "../../journal/project-commit.ts";
 import type { ConductorClient } from "../load/conductor-client.ts";
 import { type RunRequest, retryOptions } from "../request.ts";
 import { locateConnectorExceptions } from "./connector-locations.ts";
 import { describeEnvironment } from "./environment.ts";
+import { type FileFilter, isMemberOutput, keyRedactor, readKeys } from "./redact.ts";
 import { collectTelemetryFiles, createTelemetryClient } from "./telemetry.ts";
 
-/** Downloads the results, metrics and traces of a completed run, and returns the run folder. */
+export interface CollectedRun {
+  readonly folder: string;
+  /** The filter that later downloads of the run must also pass. */
+  readonly filter: FileFilter;
+}
+
+/** Downloads the results, metrics and traces of a completed run. */
 export async function collect(
   request: RunRequest,
   conductor: ConductorClient,
   completed: RunStatus,
   nodes: NodeObservations,
-): Promise<string> {
+): Promise<CollectedRun> {
   const { loaded, run, console } = request;
   const kubeconfig = kubeConfigOf(request.target.connection);
   const namespace = namespaceOf(loaded.experiment.name);
@@ -40,14 +49,36 @@ export async function collect(
     console.warn,
   );
   const described = { "environment.json": jsonText(environment) };
-  await conductor.collect(folder, { "experiment.yaml": loaded.source, ...described, ...observed }, retry);
+  const filter = await createFileFilter(request);
+  await conductor.collect(folder, { "experiment.yaml": loaded.source, ...described, ...observed }, retry, filter);
   const connectorLocations = await locateConnectorExceptions(folder, loaded.experiment).catch((error: unknown) => {
     console.warn(`cannot find the source lines of the connector's exceptions: ${messageOf(error)}`);
   });
   if (connectorLocations !== undefined) {
     await writeAtomically(join(folder, "environment.json"), jsonText({ ...environment, connectorLocations }));
   }
-  return folder;
+  return { folder, filter };
+}
+
+/** Returns the filter that keeps Orrery's keys out of the run folder. */
+async function createFileFilter(request: RunRequest): Promise<FileFilter> {
+  const { experiment, source } = request.loaded;
+  const api = coreApi(kubeConfigOf(request.target.connection));
+  try {
+    const keys = await retryClusterRequest(() => readKeys(api, namespaceOf(experiment.name)), retryOptions(request));
+    // A key in the experiment file is public, and a log objective may look for it.
+    return keyRedactor(keys.filter((key) => !source.includes(key)));
+  } catch (error) {
+    if (!(error instanceof ApiException && error.code === 403)) throw error;
+    const keepsLogs = needsLogs(experiment);
+    const result = keepsLogs
+      ? "The logs are saved unchanged, and captures are not saved"
+      : "Logs and captures are not saved";
+    request.console.warn(
+      `you may not list the namespace's Secrets, so their keys cannot be removed from the members' output. ${result}`,
+    );
+    return (path, body) => (!isMemberOutput(path) || (keepsLogs && path === logFile) ? body : undefined);
+  }
 }
 
 const jsonText = (value: unknown): string => `${JSON.stringify(value, null, 2)}\n`;

@@ -1,17 +1,24 @@
 import { createHash, randomUUID } from "node:crypto";
 import { existsSync } from "node:fs";
-import { mkdir, rename, rm, writeFile } from "node:fs/promises";
+import { mkdir, rename, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import type { KubeConfig } from "@kubernetes/client-node";
 import type { z } from "zod";
 import { checksumFile, checksumText } from "../../../analysis/results/checksums.ts";
 import { uncollectedSuffix } from "../../../analysis/results/run-folders.ts";
+import { writeAtomically } from "../../../analysis/write-atomically.ts";
 import type { TargetConnection } from "../../../components/cluster-target.ts";
 import { conductorKey } from "../../../components/kubernetes/identity.ts";
 import { namespaceOf } from "../../../components/names.ts";
 import { runToken } from "../../../schema/derived-keys.ts";
 import { RunFailure } from "../../../schema/errors.ts";
-import { fileListSchema, type RunStatus, runStatusSchema, runTokenHeader } from "../../../schema/run/conductor-api.ts";
+import {
+  type DiagnosticsRequest,
+  fileListSchema,
+  type RunStatus,
+  runStatusSchema,
+  runTokenHeader,
+} from "../../../schema/run/conductor-api.ts";
 import { type RunSpec, runSpecSchema } from "../../../schema/run/spec.ts";
 import { kubeConfigOf } from "../../../targets/kube-client.ts";
 import {
@@ -21,6 +28,7 @@ import {
   sendProxiedRequest,
 } from "../../cluster/proxied-request.ts";
 import { type ClusterRetryOptions, retryClusterRequest, ServiceUnreachable } from "../../cluster/retry.ts";
+import type { FileFilter } from "../collect/redact.ts";
 
 /** Returns a client for a run's conductor, authenticated with a token derived from the stack's root secret. */
 export function createConductorClient(
@@ -39,6 +47,8 @@ export function createConductorClient(
 /** The CLI's client for the conductor's HTTP API. */
 export class ConductorClient {
   readonly #run: string;
+  /** The checksums of the downloaded files, by path. */
+  readonly #downloaded = new Map<string, string>();
   readonly #request: (path: string, method?: string, body?: string) => Promise<ProxiedResponse>;
 
   constructor(config: KubeConfig, place: ProxiedPort, { id, token }: { readonly id: string; readonly token: string }) {
@@ -79,12 +89,18 @@ export class ConductorClient {
    *
    * @throws RunFailure if a file cannot be downloaded or does not match its checksum
    */
-  async collect(folder: string, extra: Readonly<Record<string, string>>, retry: ClusterRetryOptions): Promise<void> {
+  async collect(
+    folder: string,
+    extra: Readonly<Record<string, string>>,
+    retry: ClusterRetryOptions,
+    filter: FileFilter = (_path, body) => body,
+  ): Promise<void> {
     const markerFolder = `${folder}${uncollectedSuffix}`;
     const stagingFolder = join(markerFolder, randomUUID());
     try {
       await mkdir(stagingFolder, { recursive: true });
-      await this.#fetchInto(stagingFolder, retry);
+      this.#downloaded.clear();
+      await this.#fetchInto(stagingFolder, retry, filter);
       for (const [path, text] of Object.entries(extra)) {
         await writeInto(stagingFolder, path, Buffer.from(text));
       }
@@ -96,10 +112,27 @@ export class ConductorClient {
     await rm(markerFolder, { recursive: true, force: true });
   }
 
-  async #fetchInto(folder: string, retry: ClusterRetryOptions): Promise<void> {
+  /** Asks the conductor for the diagnostics of a run that did not pass, and adds them to the collected folder. */
+  async collectDiagnostics(
+    folder: string,
+    request: DiagnosticsRequest,
+    retry: ClusterRetryOptions,
+    filter: FileFilter,
+  ): Promise<void> {
+    for (;;) {
+      const send = () => this.#request("diagnostics", "POST", JSON.stringify(request));
+      const { status, body } = await retryClusterRequest(send, retry);
+      if (status === 204) return await this.#fetchInto(folder, retry, filter);
+      if (status !== 202) throw new RunFailure(`the conductor answered ${status}: ${body.toString().slice(0, 300)}`);
+      retry.signal?.throwIfAborted();
+    }
+  }
+
+  /** Downloads the files that are new or have changed. */
+  async #fetchInto(folder: string, retry: ClusterRetryOptions, filter: FileFilter): Promise<void> {
     const get = (path: string) => retryClusterRequest(() => this.#get(path), retry);
     const list = parse(fileListSchema, await get("files"), "file list");
-    for (const file of list.files) {
+    for (const file of list.files.filter(({ path, sha256 }) => this.#downloaded.get(path) !== sha256)) {
       const body = await get(`files/${file.path}`);
       const digest = createHash("sha256").update(body).digest("hex");
       if (digest !== file.sha256) {
@@ -107,7 +140,9 @@ export class ConductorClient {
           `run ${this.#run}: ${file.path} was corrupted in transfer (sha256 ${digest}, expected ${file.sha256})`,
         );
       }
-      await writeInto(folder, file.path, body);
+      const content = filter(file.path, body);
+      if (content !== undefined) await writeInto(folder, file.path, content);
+      this.#downloaded.set(file.path, digest);
     }
     await writeInto(folder, checksumFile, Buffer.from(checksumText(list.files)));
   }
@@ -140,7 +175,7 @@ async function writeInto(folder: string, path: string, body: Buffer): Promise<vo
   }
   const target = join(folder, path);
   await mkdir(dirname(target), { recursive: true });
-  await writeFile(target, body, { flush: true });
+  await writeAtomically(target, body);
 }
 
 function parse<Schema extends z.ZodType>(schema: Schema, body: Buffer, what: string): z.output<Schema> {

@@ -1,13 +1,9 @@
-import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { Readable } from "node:stream";
-import { describe, expect, onTestFinished, test } from "vitest";
-import type { LogLine } from "../../../../schema/logs/log-format.ts";
-import type { PodRecord } from "../../../../schema/network/member-pods.ts";
-import { MemberLogs, type MemberLogsDependencies } from "../../../../workloads/conductor/collect-member-logs.ts";
-import { loggedLines } from "../../../../workloads/conductor/response-lines.ts";
-import { podRecord } from "../../../support/results/conductor-results.ts";
+import { describe, expect, test } from "vitest";
+import type { PodRecord } from "../../../../../schema/network/member-pods.ts";
+import { MemberLogs, type MemberLogsDependencies } from "../../../../../workloads/conductor/logs/member-logs.ts";
+import { loggedLines } from "../../../../../workloads/conductor/response-lines.ts";
+import { podRecord } from "../../../../support/results/conductor-results.ts";
 
 const fromMs = Date.parse("2026-01-01T00:00:10.500Z");
 /** Returns a log line in the kubelet's format, which starts with a timestamp. */
@@ -17,7 +13,11 @@ const two = line("12.000", "two");
 const three = line("13.000", "three");
 const end = { container: "member", atMs: fromMs, exitCode: 2, reason: "Error" };
 const record = (changes: Partial<PodRecord> = {}) =>
-  podRecord("member-0", { containers: [{ name: "member", image: "", digest: "sha", endedBefore: 0 }], ...changes });
+  podRecord("member-0", {
+    containers: [{ name: "member", image: "", digest: "sha", endedBefore: 0 }],
+    seenAtMs: fromMs + 1,
+    ...changes,
+  });
 
 /** The state of a container's log files at the time of one request, and the outcome of that request. */
 interface Step {
@@ -32,17 +32,15 @@ interface Step {
  * Collects the log of one member. Each log request is answered from the next entry of `steps`. Collection ends when a
  * stream stays open or the last step is reached.
  */
-async function collect(steps: readonly Step[], settings: Partial<MemberLogsDependencies> = {}, earlier?: string) {
-  const folder = await mkdtemp(join(tmpdir(), "orrery-logs-"));
-  onTestFinished(() => rm(folder, { recursive: true }));
-  const file = join(folder, "logs.jsonl");
-  if (earlier !== undefined) await writeFile(file, earlier);
+async function collect(steps: readonly Step[], settings: Partial<MemberLogsDependencies> = {}) {
+  const texts: string[] = [];
   const isOver = Promise.withResolvers<void>();
   let stepIndex = 0;
   const step = () => steps[Math.min(stepIndex, steps.length - 1)] ?? {};
   const logs = new MemberLogs(fromMs, {
-    file,
-    limitBytes: 10_000,
+    spool: { add: ({ text }) => texts.push(text), markExit: () => undefined },
+    isStreamed: () => true,
+    isBestEffort: false,
     pods: [record()],
     pauseMs: 1,
     notice: () => undefined,
@@ -67,8 +65,7 @@ async function collect(steps: readonly Step[], settings: Partial<MemberLogsDepen
   });
   await isOver.promise;
   const problem = await logs.end();
-  const entries = (await readFile(file, "utf8")).split("\n").filter((entry) => entry !== "");
-  return { problem, texts: entries.map((entry) => (JSON.parse(entry) as LogLine).text) };
+  return { problem, texts };
 }
 
 const restarted = (times: number) => ({ pods: [record({ ends: Array(times).fill(end) })] });
@@ -180,11 +177,45 @@ test.each<[string, Step[], string, Partial<MemberLogsDependencies>?]>([
     "replaced",
     restarted(2),
   ],
-  ["members exceed the log size limit", [{ log: one + line("12.000", "a".repeat(10_000)) }], "wrote more than"],
 ])("reports that lines may be missing if %s", async (_, steps, problem, settings) => {
   expect((await collect(steps, settings)).problem).toContain(problem);
 });
 
-test("reports that lines may be missing after a conductor restart, even if the earlier log file is empty", async () => {
-  expect((await collect([{ log: one }], {}, "")).problem).toBe("the conductor restarted during the run");
+test("the start of an older container's log is stored, but triggers no fault", async () => {
+  const log = line("01.000", "version 1") + one;
+  const noticed: string[] = [];
+  const pods = [record({ seenAtMs: fromMs - 1 })];
+  const { texts } = await collect([{ log }], { pods, notice: ({ text }) => noticed.push(text) });
+  expect(texts).toEqual(["version 1", "one"]);
+  expect(noticed).toEqual(["one"]);
+});
+
+test("an exit is marked after the last line of the instance, also if the stream had broken", async () => {
+  const events: string[] = [];
+  const steps: Step[] = [
+    { log: one, stream: "breaks" },
+    { log: three, previous: one + two },
+  ];
+  await collect(steps, {
+    ...restarted(1),
+    spool: { add: ({ text }) => events.push(text), markExit: () => events.push("exit") },
+  });
+  expect(events).toEqual(["one", "two", "exit", "three"]);
+});
+
+test("the log of a pod that is not streamed is read at the end", async () => {
+  const pods = [record(), record({ pod: "member-1", uid: "second" })];
+  const requests: string[] = [];
+  const logs = new MemberLogs(fromMs, {
+    pods,
+    isStreamed: () => false,
+    isBestEffort: true,
+    pauseMs: 1,
+    spool: { add: ({ pod, text }) => requests.push(`${pod} ${text}`), markExit: () => undefined },
+    notice: () => undefined,
+    uidOf: async (name) => pods.find(({ pod }) => pod === name)?.uid,
+    lines: ({ part }) => loggedLines(Readable.from(part === "previous" ? [] : [line("11.000", part)])),
+  });
+  expect(await logs.end()).toBeUndefined();
+  expect(requests).toEqual(["member-0 current", "member-1 current"]);
 });

@@ -1,4 +1,4 @@
-import type { LoggedLine } from "./kubernetes-objects.ts";
+import type { LoggedLine } from "../kubernetes-objects.ts";
 
 /** Stdout and stderr are timestamped separately, so a line can be up to this much older than the line before it. */
 const maxOutOfOrderMs = 5_000;

@@ -1,15 +1,17 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { log } from "../../nodes/shared/log.ts";
-import { messageOf } from "../../schema/errors.ts";
-import type { LogLine } from "../../schema/logs/log-format.ts";
-import type { PodRecord } from "../../schema/network/member-pods.ts";
-import type { LoggedLine, LogRequest } from "./kubernetes-objects.ts";
+import { log } from "../../../nodes/shared/log.ts";
+import { messageOf } from "../../../schema/errors.ts";
+import type { LogLine } from "../../../schema/logs/log-format.ts";
+import type { PodRecord } from "../../../schema/network/member-pods.ts";
+import type { LoggedLine, LogRequest } from "../kubernetes-objects.ts";
+import { pause } from "../pause.ts";
 import { LogCursor } from "./log-cursor.ts";
-import { pause } from "./pause.ts";
 
 /** Time limit and number of attempts for a request that does not follow the log. */
 const readTimeoutMs = 10_000;
 const finalAttempts = 3;
+/** A best-effort reader waits up to this many pauses while a log has no new lines, as in a crash loop. */
+const maxIdlePauses = 16;
 
 export interface LogSource {
   readonly lines: (request: LogRequest, signal: AbortSignal) => AsyncIterable<LoggedLine>;
@@ -20,6 +22,14 @@ export interface LogSource {
   readonly uidOf: (pod: string) => Promise<string | undefined>;
   /** The delay before a request is retried. */
   readonly pauseMs: number;
+  /** True if no objective or fault needs the lines. Requests are then retried less often. */
+  readonly isBestEffort: boolean;
+}
+
+interface LogListener {
+  readonly onLine: (line: LogLine) => void;
+  /** Called after the last line of an instance of the container. */
+  readonly onExit: () => void;
 }
 
 /** Reads the log of one container of one pod across restarts and reconnects, and detects gaps in it. */
@@ -28,7 +38,7 @@ export class ContainerLog {
   readonly #container: string;
   readonly #fromMs: number;
   readonly #source: LogSource;
-  readonly #onLine: (line: LogLine) => void;
+  readonly #listener: LogListener;
   readonly #cursor = new LogCursor();
   /** A line without a newline. The next response may contain more of it. */
   #unterminated: LoggedLine | undefined;
@@ -42,20 +52,15 @@ export class ContainerLog {
    */
   #fileChanges = 0;
   #hasGap = false;
+  #lineCount = 0;
 
   /** @param fromMs The time before which lines are ignored, in ms since the Unix epoch */
-  constructor(
-    record: PodRecord,
-    container: string,
-    fromMs: number,
-    source: LogSource,
-    onLine: (line: LogLine) => void,
-  ) {
+  constructor(record: PodRecord, container: string, fromMs: number, source: LogSource, listener: LogListener) {
     this.#record = record;
     this.#container = container;
     this.#fromMs = fromMs;
     this.#source = source;
-    this.#onLine = onLine;
+    this.#listener = listener;
   }
 
   /**
@@ -65,15 +70,19 @@ export class ContainerLog {
    */
   async follow(over: AbortSignal): Promise<string | undefined> {
     let isGone = false;
+    let pauses = 1;
+    const { isBestEffort } = this.#source;
     while (!isGone && !over.aborted) {
+      const linesBefore = this.#lineCount;
       isGone = await this.#attempt(over);
-      if (!isGone) await pause(this.#source.pauseMs, over);
+      pauses = isBestEffort && this.#lineCount === linesBefore ? Math.min(2 * pauses, maxIdlePauses) : 1;
+      if (!isGone) await this.#pauseUntilPodChanges(pauses, over);
     }
     // An open stream may be stalled or behind. Only a response that ends proves that every line was read.
     const hasStarted = this.#hasStarted();
     for (let attempt = 1; !isGone; attempt += 1) {
       isGone = await this.#attempt();
-      if (this.#failure === undefined || !hasStarted || attempt === finalAttempts) break;
+      if (this.#failure === undefined || !hasStarted || isBestEffort || attempt === finalAttempts) break;
       await sleep(this.#source.pauseMs);
     }
     this.#flush();
@@ -87,6 +96,13 @@ export class ContainerLog {
       : undefined;
   }
 
+  async #pauseUntilPodChanges(pauses: number, over: AbortSignal): Promise<void> {
+    const before = JSON.stringify(this.#record);
+    for (let left = pauses; left > 0 && JSON.stringify(this.#record) === before; left -= 1) {
+      await pause(this.#source.pauseMs, over);
+    }
+  }
+
   /**
    * Reads the rest of the previous container's log, then the current log.
    *
@@ -98,13 +114,16 @@ export class ContainerLog {
     try {
       if ((await this.#source.uidOf(pod)) !== uid) return true;
       const attempt = { isContinuous: this.#cursor.isAtStart };
+      const linesBefore = this.#lineCount;
       // This request fails if the container has not restarted. Any other failure is detected later, because the current
       // log then does not continue at the cursor.
       await this.#read("previous", attempt, AbortSignal.timeout(readTimeoutMs)).catch(() => undefined);
+      if (this.#lineCount > linesBefore) this.#listener.onExit();
       await this.#read(following ? "follow" : "current", attempt, following ?? AbortSignal.timeout(readTimeoutMs));
       this.#failure = undefined;
       if (following === undefined || following.aborted) return false;
       this.#interruption ??= "ended";
+      this.#listener.onExit();
       return this.#record.goneAtMs !== null;
     } catch (error) {
       if (following?.aborted) return false;
@@ -143,9 +162,10 @@ export class ContainerLog {
     if (line === undefined) return;
     this.#unterminated = undefined;
     this.#cursor.advance(line);
+    this.#lineCount += 1;
     const atMs = Date.parse(line.at);
     if (atMs >= this.#fromMs)
-      this.#onLine({ atMs, pod: this.#record.pod, container: this.#container, text: line.text });
+      this.#listener.onLine({ atMs, pod: this.#record.pod, container: this.#container, text: line.text });
   }
 
   #noteFileChange(): void {

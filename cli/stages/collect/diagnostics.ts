@@ -1,0 +1,43 @@
+import { measureStartMs } from "../../../analysis/results/read-run.ts";
+import type { Analysis } from "../../../analysis/summary.ts";
+import { messageOf } from "../../../schema/errors.ts";
+import type { Summary } from "../../../schema/results/summary.ts";
+import { maxDiagnosedMoments } from "../../../schema/run/conductor-api.ts";
+import type { ConductorClient } from "../load/conductor-client.ts";
+import { type RunRequest, retryOptions } from "../request.ts";
+import type { CollectedRun } from "./collect.ts";
+
+/** The verdict is already known, so it does not wait long for a conductor that is unreachable. */
+const retryForMs = 15_000;
+
+/**
+ * Adds the last captures, and the log lines before each violation, to the folder of a run that did not pass. A failure
+ * causes only a warning.
+ */
+export async function collectDiagnostics(
+  request: RunRequest,
+  conductor: ConductorClient,
+  { folder, filter }: CollectedRun,
+  { summary, completeRun }: Analysis,
+): Promise<void> {
+  if (summary.verdict === "pass" || summary.started === null) return;
+  const { console } = request;
+  const problem = completeRun?.spec.logs?.isBestEffort && completeRun.conductor.logs?.problem;
+  if (problem) console.warn(`some of the members' log lines may be missing: ${problem}`);
+  console.info("saving the members' state, because the run did not pass");
+  try {
+    const measureAtMs = await measureStartMs(folder);
+    const momentsMs = violationOffsetsMs(summary).map((offsetMs) => measureAtMs + offsetMs);
+    const isDestroyed = request.isDestroyedAfter?.(summary) === true;
+    const retry = { ...retryOptions(request), forMs: retryForMs };
+    await conductor.collectDiagnostics(folder, { momentsMs, isDestroyed }, retry, filter);
+  } catch (error) {
+    console.warn(`the members' state could not be saved: ${messageOf(error)}`);
+  }
+}
+
+function violationOffsetsMs({ checkers = [] }: Summary): number[] {
+  const violations = checkers.flatMap((checker) => checker.violations).filter(({ allowed }) => !allowed);
+  const offsetsMs = new Set(violations.flatMap(({ at_ms }) => at_ms ?? []));
+  return [...offsetsMs].sort((one, other) => one - other).slice(0, maxDiagnosedMoments);
+}
