@@ -18,11 +18,15 @@ const home = OrreryHome.fromEnvironment();
 /** With empty caches, compiling takes minutes. */
 const timeout = 1_800_000;
 
+/** A compiled test program that hangs is ended with its child processes, so that it cannot use up the time of CI. */
+const limitedRunner =
+  'target."cfg(target_os = \\"linux\\")".runner = ["timeout", "--verbose", "--kill-after=10", "300"]';
+
 const cargoTest =
   (node: string) =>
   async ({ signal }: TestContext) => {
     const target = process.env.CARGO_TARGET_DIR ?? join(home.cache, "cargo", node);
-    const { code, stdout, stderr } = await execute("cargo", ["test", "--locked", "--quiet"], {
+    const { code, stdout, stderr } = await execute("cargo", ["test", "--locked", "--config", limitedRunner], {
       cwd: join("nodes", node),
       env: { CARGO_TARGET_DIR: target },
       signal,
@@ -40,7 +44,8 @@ const goTest =
     expect(stdout.match(/^ok\s/gm)).toHaveLength(packages.length);
   };
 
-test("nodes/fault-agent passes cargo test", { timeout }, cargoTest("fault-agent"));
+// These tests run concurrently and race for ports, like those of the suite `process`.
+test("nodes/fault-agent passes cargo test", { timeout, retry: process.env.CI ? 1 : 0 }, cargoTest("fault-agent"));
 test("nodes/mesh passes cargo test", { timeout }, cargoTest("mesh"));
 test("the Quorum node agent passes go test", { timeout }, goTest("nodes/quorum", ["./agent"]));
 

@@ -4,12 +4,16 @@ use std::net::{TcpListener, TcpStream};
 use std::os::fd::AsRawFd;
 use std::path::Path;
 use std::process::{Child, Command, ExitStatus};
+use std::sync::Mutex;
 use std::thread;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use serde_json::{Value, json};
 
 use crate::network::{Network, address, uid};
+
+/// A test fails if the agent does not accept a connection or answer a request within this time.
+const ANSWER_LIMIT: Duration = Duration::from_secs(60);
 
 /// An undisturbed link from a pod, with some fields changed.
 pub fn link(from: usize, changes: Value) -> Value {
@@ -160,20 +164,32 @@ pub fn send(process: i32, signal: i32) {
     assert_eq!(unsafe { libc::kill(process, signal) }, 0);
 }
 
-/// Returns a port on which nothing listens.
+/// Returns a port on which nothing listens, and that no other test is about to use.
 fn free_port() -> u16 {
+    static RETURNED: Mutex<Vec<u16>> = Mutex::new(Vec::new());
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
     let port = listener.local_addr().unwrap().port();
     // Closing is not enough: if another test has just forked, its child keeps the socket listening until it calls exec.
     // SAFETY: the descriptor is open, and no memory is involved.
     assert_eq!(unsafe { libc::shutdown(listener.as_raw_fd(), libc::SHUT_RDWR) }, 0);
+    let mut returned = RETURNED.lock().unwrap();
+    if returned.contains(&port) {
+        drop(returned);
+        return free_port();
+    }
+    returned.push(port);
     port
 }
 
 fn connect(port: u16) -> BufReader<TcpStream> {
+    let deadline = Instant::now() + ANSWER_LIMIT;
     loop {
         match TcpStream::connect(("127.0.0.1", port)) {
-            Ok(stream) => return BufReader::new(stream),
+            Ok(stream) => {
+                stream.set_read_timeout(Some(ANSWER_LIMIT)).unwrap();
+                return BufReader::new(stream);
+            }
+            Err(error) if Instant::now() > deadline => panic!("no agent listens on port {port}: {error}"),
             Err(_) => thread::sleep(Duration::from_millis(5)),
         }
     }
