@@ -16,7 +16,7 @@ network:
   init: [{ command: [geth, --cache=16, init, --datadir=/data/geth, /setup/shared/genesis.json] }]
   command: [geth, --datadir=/data/geth, --networkid=1337, --syncmode=full, --cache=64, --ipcdisable,
     --config=/setup/shared/peers.toml, --nodekey=/setup/member/nodekey, --nodiscover, --nat=none,
-    --authrpc.jwtsecret=/setup/member/jwtsecret, --http, --http.addr=0.0.0.0, --http.vhosts=*, --http.api=eth]
+    --authrpc.jwtsecret=/setup/member/jwtsecret, --http, --http.addr=0.0.0.0, --http.vhosts=*, "--http.api=eth,txpool,admin"]
   ports: { rpc: 8545, p2p: 30303 }
   volume: { path: /data }
   containers:

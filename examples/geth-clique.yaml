@@ -19,7 +19,7 @@ network:
       geth --cache 64 init --datadir /data /setup/shared/genesis.json &&
       exec geth --datadir /data --networkid 1337 --syncmode full --gcmode archive --cache 64 --ipcdisable
       --config /setup/shared/peers.toml --nodekey /setup/member/nodekey --nodiscover --nat none
-      --http --http.addr 0.0.0.0 --http.vhosts '*' --http.api eth --rpc.txfeecap 0
+      --http --http.addr 0.0.0.0 --http.vhosts '*' --http.api eth,txpool,admin --rpc.txfeecap 0
       --keystore /setup/member/keystore --unlock 0 --password /dev/null --allow-insecure-unlock
       --mine --miner.gaslimit $GAS_LIMIT --miner.etherbase $(cat /setup/member/signer)
   ports: { rpc: 8545, p2p: 30303 }
