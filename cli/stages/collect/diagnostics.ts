@@ -27,7 +27,7 @@ export async function collectDiagnostics(
   console.info("saving the members' state, because the run did not pass");
   try {
     const measureAtMs = await measureStartMs(folder);
-    const momentsMs = violationOffsetsMs(summary).map((offsetMs) => measureAtMs + offsetMs);
+    const momentsMs = damageOffsetsMs(summary).map((offsetMs) => measureAtMs + offsetMs);
     const isDestroyed = request.isDestroyedAfter?.(summary) === true;
     const retry = { ...retryOptions(request), forMs: retryForMs };
     await conductor.collectDiagnostics(folder, { momentsMs, isDestroyed }, retry, filter);
@@ -36,8 +36,7 @@ export async function collectDiagnostics(
   }
 }
 
-function violationOffsetsMs({ checkers = [] }: Summary): number[] {
-  const violations = checkers.flatMap((checker) => checker.violations).filter(({ allowed }) => !allowed);
-  const offsetsMs = new Set(violations.flatMap(({ at_ms }) => at_ms ?? []));
+function damageOffsetsMs({ damage = [] }: Summary): number[] {
+  const offsetsMs = new Set(damage.flatMap(({ at_ms }) => at_ms ?? []));
   return [...offsetsMs].sort((one, other) => one - other).slice(0, maxDiagnosedMoments);
 }

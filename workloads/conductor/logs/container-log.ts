@@ -6,15 +6,21 @@ import type { PodRecord } from "../../../schema/network/member-pods.ts";
 import type { LoggedLine, LogRequest } from "../kubernetes-objects.ts";
 import { pause } from "../pause.ts";
 import { LogCursor } from "./log-cursor.ts";
+import { LogTail, type ReadLog } from "./log-tail.ts";
 
 /** Time limit and number of attempts for a request that does not follow the log. */
 const readTimeoutMs = 10_000;
 const finalAttempts = 3;
 /** A best-effort reader waits up to this many pauses while a log has no new lines, as in a crash loop. */
 const maxIdlePauses = 16;
+/**
+ * The kubelet rotates a large log every 10 s, and a stream then continues with the newest file. A stream that is this far
+ * behind can therefore skip a whole file, which shows only as a jump in the timestamps.
+ */
+const skippedFile = { minMs: 9_000, minCharacters: 2 ** 22 };
 
 export interface LogSource {
-  readonly lines: (request: LogRequest, signal: AbortSignal) => AsyncIterable<LoggedLine>;
+  readonly lines: ReadLog;
   /**
    * Returns the UID of the pod that currently has this name. Logs are requested by name, and a replacement pod reuses
    * the name.
@@ -30,6 +36,8 @@ interface LogListener {
   readonly onLine: (line: LogLine) => void;
   /** Called after the last line of an instance of the container. */
   readonly onExit: () => void;
+  /** Called for a period whose lines could not be read. */
+  readonly onGap: (fromMs: number, toMs: number) => void;
 }
 
 /** Reads the log of one container of one pod across restarts and reconnects, and detects gaps in it. */
@@ -40,6 +48,7 @@ export class ContainerLog {
   readonly #source: LogSource;
   readonly #listener: LogListener;
   readonly #cursor = new LogCursor();
+  readonly #tail: LogTail;
   /** A line without a newline. The next response may contain more of it. */
   #unterminated: LoggedLine | undefined;
   /** Why the last attempt did not reach the end of the log. Undefined if it reached the end. */
@@ -53,6 +62,9 @@ export class ContainerLog {
   #fileChanges = 0;
   #hasGap = false;
   #lineCount = 0;
+  /** The size of the lines since the last long pause in the log. */
+  #characters = 0;
+  #latest = { atMs: 0, lagMs: 0 };
 
   /** @param fromMs The time before which lines are ignored, in ms since the Unix epoch */
   constructor(record: PodRecord, container: string, fromMs: number, source: LogSource, listener: LogListener) {
@@ -61,6 +73,7 @@ export class ContainerLog {
     this.#fromMs = fromMs;
     this.#source = source;
     this.#listener = listener;
+    this.#tail = new LogTail(record, container, source.lines, () => this.#cursor.newest);
   }
 
   /**
@@ -72,12 +85,14 @@ export class ContainerLog {
     let isGone = false;
     let pauses = 1;
     const { isBestEffort } = this.#source;
+    const watchingExits = this.#tail.watch(this.#source.pauseMs, over);
     while (!isGone && !over.aborted) {
       const linesBefore = this.#lineCount;
       isGone = await this.#attempt(over);
       pauses = isBestEffort && this.#lineCount === linesBefore ? Math.min(2 * pauses, maxIdlePauses) : 1;
       if (!isGone) await this.#pauseUntilPodChanges(pauses, over);
     }
+    await watchingExits;
     // An open stream may be stalled or behind. Only a response that ends proves that every line was read.
     const hasStarted = this.#hasStarted();
     for (let attempt = 1; !isGone; attempt += 1) {
@@ -85,7 +100,8 @@ export class ContainerLog {
       if (this.#failure === undefined || !hasStarted || isBestEffort || attempt === finalAttempts) break;
       await sleep(this.#source.pauseMs);
     }
-    this.#flush();
+    if (this.#failure !== undefined && !isGone && this.#lineCount > 0) await this.#tail.readNow();
+    this.#addMissedLines(undefined);
     const name = `container ${this.#container} of ${this.#record.pod}`;
     if (this.#failure !== undefined && hasStarted)
       return `the log of ${name} could not be read to its end: ${this.#failure}`;
@@ -146,7 +162,10 @@ export class ContainerLog {
     )) {
       const isNew = replay.isNew(line);
       if (!isNew && !replay.isContinuous) continue;
-      if (!replay.isContinuous && !attempt.isContinuous) this.#noteFileChange();
+      if (!replay.isContinuous && !attempt.isContinuous) {
+        this.#noteFileChange();
+        this.#addMissedLines(line.at);
+      }
       attempt.isContinuous = true;
       this.#interruption = undefined;
       if (!isNew) continue;
@@ -161,9 +180,30 @@ export class ContainerLog {
     const line = this.#unterminated;
     if (line === undefined) return;
     this.#unterminated = undefined;
+    this.#deliver(line);
+  }
+
+  /** Delivers the last lines of instances that exited before the stream had reached their end. */
+  #addMissedLines(beforeAt: string | undefined): void {
+    if (this.#unterminated?.at !== beforeAt) this.#flush();
+    const missed = this.#tail.missedBefore(beforeAt).filter(({ at }) => Date.parse(at) >= this.#fromMs);
+    for (const [index, line] of missed.entries()) this.#deliver(line, index === 0);
+    if (missed.length > 0) this.#listener.onExit();
+  }
+
+  #deliver(line: LoggedLine, followsGap = false): void {
+    const atMs = Date.parse(line.at);
+    const hasSkippedFile =
+      this.#characters > skippedFile.minCharacters &&
+      Math.min(this.#latest.lagMs, atMs - this.#latest.atMs) > skippedFile.minMs;
+    if (followsGap || hasSkippedFile) {
+      this.#hasGap = true;
+      this.#listener.onGap(Math.max(this.#fromMs, this.#latest.atMs), atMs);
+    }
     this.#cursor.advance(line);
     this.#lineCount += 1;
-    const atMs = Date.parse(line.at);
+    this.#characters = atMs - this.#latest.atMs > skippedFile.minMs ? 0 : this.#characters + line.text.length;
+    this.#latest = { atMs, lagMs: Date.now() - atMs };
     if (atMs >= this.#fromMs)
       this.#listener.onLine({ atMs, pod: this.#record.pod, container: this.#container, text: line.text });
   }

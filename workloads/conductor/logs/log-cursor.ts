@@ -30,6 +30,11 @@ export class LogCursor {
     return this.#last === undefined;
   }
 
+  /** The latest timestamp among the delivered lines. */
+  get newest(): string {
+    return this.#newest;
+  }
+
   /**
    * The time at which a response must start to contain the last delivered line and all later lines, in ms since the
    * Unix epoch.

@@ -33,7 +33,7 @@ export interface MemberLogsDependencies extends LogSource {
 
 /** Reads the logs of the network's containers during a run, including the logs of containers that are killed. */
 export class MemberLogs {
-  /** The stretches between the beginning of a log and the run. */
+  /** The stretches that were skipped before the run, or that the kubelet deleted before they were read. */
   readonly unread: OmittedLines[] = [];
   readonly #fromMs: number;
   readonly #dependencies: MemberLogsDependencies;
@@ -102,6 +102,7 @@ export class MemberLogs {
         spool.add(line);
       },
       onExit: () => spool.markExit(source),
+      onGap: (fromMs, toMs) => this.unread.push({ ...source, fromMs, toMs, lines: null }),
     });
     const problem = await containerLog.follow(this.#over.signal);
     this.#problem ??= problem;

@@ -1,6 +1,7 @@
 import { Readable } from "node:stream";
 import { describe, expect, test } from "vitest";
 import type { PodRecord } from "../../../../../schema/network/member-pods.ts";
+import type { LogRequest } from "../../../../../workloads/conductor/kubernetes-objects.ts";
 import { MemberLogs, type MemberLogsDependencies } from "../../../../../workloads/conductor/logs/member-logs.ts";
 import { loggedLines } from "../../../../../workloads/conductor/response-lines.ts";
 import { podRecord } from "../../../../support/results/conductor-results.ts";
@@ -219,3 +220,55 @@ test("the log of a pod that is not streamed is read at the end", async () => {
   expect(await logs.end()).toBeUndefined();
   expect(requests).toEqual(["member-0 current", "member-1 current"]);
 });
+
+/** Follows a log with the given responses until a second stream is requested. */
+async function followLagging(pod: PodRecord, respond: (request: LogRequest) => Promise<string>) {
+  const texts: string[] = [];
+  const isOver = Promise.withResolvers<void>();
+  let streams = 0;
+  const logs = new MemberLogs(fromMs, {
+    pods: [pod],
+    isStreamed: () => true,
+    isBestEffort: false,
+    pauseMs: 1,
+    spool: { add: ({ text }) => texts.push(text), markExit: () => undefined },
+    notice: () => undefined,
+    uidOf: async () => pod.uid,
+    async *lines(request) {
+      if (request.part === "follow") streams += 1;
+      if (streams > 1) isOver.resolve();
+      yield* loggedLines(Readable.from([await respond(request)]));
+    },
+  });
+  await isOver.promise;
+  return { problem: await logs.end(), texts, unread: logs.unread };
+}
+
+test("the lines before an exit are kept if the kubelet deletes the log while the stream is behind", async () => {
+  const pod = record();
+  const tailIsRead = Promise.withResolvers<void>();
+  const { problem, texts, unread } = await followLagging(pod, async ({ part, tailLines }) => {
+    if (tailLines !== undefined && part === "previous") tailIsRead.resolve();
+    if (part === "previous") return "";
+    if (tailLines !== undefined) return line("12.000", "panic");
+    if (pod.ends.length > 0) return three;
+    pod.ends.push(end, end);
+    await tailIsRead.promise;
+    return one;
+  });
+  expect(texts).toEqual(["one", "panic", "three"]);
+  expect(unread).toMatchObject([{ fromMs: fromMs + 500, toMs: fromMs + 1_500, lines: null }]);
+  expect(problem).toContain("before it was read to its end");
+});
+
+test.each([
+  ["a flood", 5_000_000, expect.stringContaining("rotated")],
+  ["a few lines", 5_000, undefined],
+])(
+  "a jump in the time of a lagging stream counts as a skipped file only after a flood: %s",
+  async (_, length, problem) => {
+    const log = one + line("12.000", "a".repeat(length)) + line("22.000", "later");
+    const followed = await followLagging(record(), async ({ part }) => (part === "previous" ? "" : log));
+    expect(followed.problem).toEqual(problem);
+  },
+);
