@@ -34,4 +34,3 @@ workload:
 faults:
   - { at: 3s, for: 11s, kind: kill, target: { ordinals: [1] } } # it returns a few blocks behind
   - { at: 8s, kind: kill, target: { ordinals: [3] } } # /state-sync.sh then deletes its databases, so it starts like a new node
-observe: { logs: true }

@@ -23,4 +23,3 @@ workload:
 faults:
   - { at: 3s, kind: kill, target: { ordinals: [1] } }
   - { at: 12s, kind: kill, target: { ordinals: [3] } }
-observe: { logs: true }

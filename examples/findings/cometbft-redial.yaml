@@ -23,4 +23,3 @@ workload:
 faults:
   - { name: cut, at: 2s, for: 30s, until: { after: kill }, kind: partition, links: { isolate: { ordinals: [2] } } }
   - { name: kill, at: { after: cut, event: started, delay: 6s }, kind: kill, target: { ordinals: [2] } }
-observe: { logs: true }

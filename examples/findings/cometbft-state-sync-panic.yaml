@@ -33,4 +33,3 @@ workload:
   phases: { warmup: 3s, measure: 35s }
 faults:
   - { at: 5s, kind: kill, target: { ordinals: [3] } } # /state-sync.sh then deletes its databases, so it starts like a new node
-observe: { logs: true }

@@ -43,7 +43,7 @@ export class LogTail {
     const current = await this.#readPart("current");
     const previous = await this.#readPart("previous");
     for (const lines of [previous, current]) {
-      const known = this.#lines.reduce((newest, { at }) => (at > newest ? at : newest), this.#newest());
+      const known = this.#undelivered().at(-1)?.at ?? this.#newest();
       this.#lines = [...this.#undelivered(), ...lines.filter(({ at }) => at > known)].slice(0, 2 * tailLines);
     }
   }
