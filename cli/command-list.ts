@@ -21,7 +21,7 @@ export const commandGroups: Readonly<Record<string, Readonly<Record<string, stri
     "results [options] [experiment]": "list runs and their verdicts",
     "ui [options] [run]": "open the web UI: live runs, past runs and comparisons",
     "report [options] <run>": "regenerate a run's summary and report from its raw results",
-    "logs [options] <run>": "print a run's member logs in time order (requires observe.logs)",
+    "logs [options] <run>": "print a run's member logs, faults and exits in time order",
     "sql [options] <run...>": "query raw results with DuckDB SQL (read-only)",
     "compare [options] <runs...>":
       "compare runs with a baseline (exit code 0 pass, 1 regression, 2 invalid runs, 5 more runs needed)",

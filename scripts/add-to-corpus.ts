@@ -29,7 +29,7 @@ const judgedFiles = [
 
 /** Copies what the judge reads, and returns the names of the copies. */
 async function copyJudgedFiles(folder: string, copy: string): Promise<string[]> {
-  const { experiment, damage } = await readRun(folder);
+  const { experiment, conductor, damage } = await readRun(folder);
   if (experiment === null || damage.length > 0) throw new Error(`${folder} is not a complete run: ${damage[0]?.text}`);
   const names = judgedFiles.filter((name) => existsSync(join(folder, name)));
   for (const name of names) await cp(join(folder, name), join(copy, name), { recursive: true });
@@ -37,9 +37,12 @@ async function copyJudgedFiles(folder: string, copy: string): Promise<string[]> 
     const matchers = [crashReport, ...experiment.objectives.flatMap(({ log }) => log ?? [])].map((log) =>
       lineMatcher(log),
     );
+    // The judge looks for the cause of each exit in the log of its pod.
+    const exited = new Set(conductor?.members?.pods.flatMap(({ pod, ends }) => (ends.length > 0 ? pod : [])));
     const lines: string[] = [];
     for await (const line of readLogLines(folder))
-      if (matchers.some((matches) => matches(line.text))) lines.push(`${JSON.stringify(line)}\n`);
+      if (exited.has(line.pod) || matchers.some((matches) => matches(line.text)))
+        lines.push(`${JSON.stringify(line)}\n`);
     await writeFile(join(copy, logFile), lines.join(""));
   }
   return names;

@@ -378,6 +378,7 @@ graph:
         - {apiGroups: [""], resources: [pods/exec], verbs: [create, get]}
         - {apiGroups: [""], resources: [pods/resize], verbs: [patch]}
         - {apiGroups: [""], resources: [configmaps], verbs: [get]}
+        - {apiGroups: [""], resources: [pods/log], verbs: [get]}
   - orrery:workload:Conductor$kubernetes:rbac.authorization.k8s.io/v1:RoleBinding::conductor-binding:
       metadata: {labels: {owner: conductor ceramic conductor}, name: conductor, namespace: orrery-ceramic}
       roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: conductor}
@@ -470,6 +471,7 @@ graph:
         spec.json:
           afterLoadMs: 453000
           arrival: {kind: closed, thinkTimeMs: 200, users: 3}
+          capture: {items: [], limitBytes: 8388608, timeoutMs: 5000}
           conductorUrl: http://conductor.orrery-ceramic.svc.cluster.local:8070
           endpoints:
             - attributes:
@@ -504,6 +506,7 @@ graph:
               url: http://ceramic-0-2.ceramic-0.orrery-ceramic.svc.cluster.local:7007
           experiment: ceramic
           faults: []
+          logs: {containerLimitBytes: 4194304, isBestEffort: true, limitBytes: 67108864}
           operations: {create: 1, read: 2, update: 2}
           parameters: {authors: 6, did: author, documents: 1, model: shared, peers: spread, shapes: [small, large]}
           phases: {cooldownMs: 10000, measureMs: 30000, warmupMs: 5000}

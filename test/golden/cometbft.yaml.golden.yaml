@@ -374,6 +374,7 @@ graph:
         - {apiGroups: [""], resources: [pods/resize], verbs: [patch]}
         - {apiGroups: [""], resources: [configmaps], verbs: [get]}
         - {apiGroups: [""], resourceNames: [orrery-hold], resources: [configmaps], verbs: [patch]}
+        - {apiGroups: [""], resources: [pods/log], verbs: [get]}
   - orrery:workload:Conductor$kubernetes:rbac.authorization.k8s.io/v1:RoleBinding::conductor-binding:
       metadata: {labels: {owner: conductor cometbft conductor}, name: conductor, namespace: orrery-cometbft}
       roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: conductor}
@@ -560,6 +561,14 @@ graph:
         spec.json:
           afterLoadMs: 1074000
           arrival: {kind: open, process: uniform, ratePerSecond: 10}
+          capture:
+            items:
+              - {name: status, request: {headers: {}, json: {id: 1, jsonrpc: "2.0", method: status, params: {}}, post: /}}
+              - {name: peers, request: {headers: {}, json: {id: 1, jsonrpc: "2.0", method: net_info, params: {}}, post: /}}
+              - {name: consensus, request: {headers: {}, json: {id: 1, jsonrpc: "2.0", method: dump_consensus_state, params: {}}, post: /}}
+              - {name: pool, request: {headers: {}, json: {id: 1, jsonrpc: "2.0", method: unconfirmed_txs, params: {}}, post: /}}
+            limitBytes: 8388608
+            timeoutMs: 5000
           chain: {depth: 0, needsAllTransactions: true, operations: [send], settleMs: 60000, weights: [1, 1, 1, 1]}
           conductorUrl: http://conductor.orrery-cometbft.svc.cluster.local:8070
           endpoints:
@@ -577,6 +586,7 @@ graph:
               links: {between: [{ordinals: [0, 1]}, {ordinals: [2, 3]}]}
               shape: {bitsPerSecond: null, cut: true, delayMs: 0, duplicate: 0, inOrder: false, jitterMs: 0, loss: 0, reorder: 0, reorderMs: 0}
           linkAgents: {host: fault-agent.orrery-cometbft-faults.svc.cluster.local, port: 8075}
+          logs: {containerLimitBytes: 4194304, isBestEffort: true, limitBytes: 67108864}
           operations: {send: 1}
           parameters:
             chain:

@@ -428,6 +428,7 @@ graph:
         - {apiGroups: [""], resources: [pods/resize], verbs: [patch]}
         - {apiGroups: [""], resources: [configmaps], verbs: [get]}
         - {apiGroups: [""], resourceNames: [orrery-hold], resources: [configmaps], verbs: [patch]}
+        - {apiGroups: [""], resources: [pods/log], verbs: [get]}
   - orrery:workload:Conductor$kubernetes:rbac.authorization.k8s.io/v1:RoleBinding::conductor-binding:
       metadata: {labels: {owner: conductor cosmos conductor}, name: conductor, namespace: orrery-cosmos}
       roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: conductor}
@@ -614,6 +615,14 @@ graph:
         spec.json:
           afterLoadMs: 1175000
           arrival: {kind: open, process: uniform, ratePerSecond: 5}
+          capture:
+            items:
+              - {name: status, request: {headers: {}, json: {id: 1, jsonrpc: "2.0", method: status, params: {}}, post: /}}
+              - {name: peers, request: {headers: {}, json: {id: 1, jsonrpc: "2.0", method: net_info, params: {}}, post: /}}
+              - {name: consensus, request: {headers: {}, json: {id: 1, jsonrpc: "2.0", method: dump_consensus_state, params: {}}, post: /}}
+              - {name: pool, request: {headers: {}, json: {id: 1, jsonrpc: "2.0", method: unconfirmed_txs, params: {}}, post: /}}
+            limitBytes: 8388608
+            timeoutMs: 5000
           chain: {depth: 0, needsAllTransactions: true, operations: [send, stake, unusual], settleMs: 60000, statesWeights: true, weights: [3, 3, 3, 2, 2]}
           conductorUrl: http://conductor.orrery-cosmos.svc.cluster.local:8070
           endpoints:
@@ -633,6 +642,7 @@ graph:
               shape: {bitsPerSecond: null, cut: true, delayMs: 0, duplicate: 0, inOrder: false, jitterMs: 0, loss: 0, reorder: 0, reorderMs: 0}
             - {atMs: 40000, forMs: 40000, index: 2, kind: kill, target: {ordinals: [0]}}
           linkAgents: {host: fault-agent.orrery-cosmos-faults.svc.cluster.local, port: 8075}
+          logs: {containerLimitBytes: 4194304, isBestEffort: true, limitBytes: 67108864}
           operations: {send: 6, stake: 3, unusual: 1}
           parameters:
             chain:

@@ -169,6 +169,7 @@ graph:
         - {apiGroups: [""], resources: [pods/exec], verbs: [create, get]}
         - {apiGroups: [""], resources: [pods/resize], verbs: [patch]}
         - {apiGroups: [""], resources: [configmaps], verbs: [get]}
+        - {apiGroups: [""], resources: [pods/log], verbs: [get]}
   - orrery:workload:Conductor$kubernetes:rbac.authorization.k8s.io/v1:RoleBinding::conductor-binding:
       metadata: {labels: {owner: conductor etcd conductor}, name: conductor, namespace: orrery-etcd}
       roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: conductor}
@@ -257,6 +258,7 @@ graph:
         spec.json:
           afterLoadMs: 383000
           arrival: {kind: open, process: uniform, ratePerSecond: 100}
+          capture: {items: [], limitBytes: 8388608, timeoutMs: 5000}
           conductorUrl: http://conductor.orrery-etcd.svc.cluster.local:8070
           endpoints:
             - {group: member, ordinal: 0, pod: member-0, url: http://member-0.member.orrery-etcd.svc.cluster.local:2379}
@@ -264,6 +266,7 @@ graph:
             - {group: member, ordinal: 2, pod: member-2, url: http://member-2.member.orrery-etcd.svc.cluster.local:2379}
           experiment: etcd
           faults: [{atMs: 5000, index: 0, kind: kill, target: {count: 1, role: leader}}]
+          logs: {containerLimitBytes: 4194304, isBestEffort: true, limitBytes: 67108864}
           operations: {get: 4, put: 1}
           parameters:
             distribution: uniform

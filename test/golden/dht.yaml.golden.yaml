@@ -483,6 +483,7 @@ graph:
         - {apiGroups: [""], resources: [pods/exec], verbs: [create, get]}
         - {apiGroups: [""], resources: [pods/resize], verbs: [patch]}
         - {apiGroups: [""], resources: [configmaps], verbs: [get]}
+        - {apiGroups: [""], resources: [pods/log], verbs: [get]}
   - orrery:workload:Conductor$kubernetes:rbac.authorization.k8s.io/v1:RoleBinding::conductor-binding:
       metadata: {labels: {owner: conductor dht conductor}, name: conductor, namespace: orrery-dht}
       roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: conductor}
@@ -571,6 +572,7 @@ graph:
         spec.json:
           afterLoadMs: 474000
           arrival: {kind: closed, thinkTimeMs: 250, users: 1}
+          capture: {items: [], limitBytes: 8388608, timeoutMs: 5000}
           conductorUrl: http://conductor.orrery-dht.svc.cluster.local:8070
           endpoints:
             - attributes: {client: default}
@@ -695,6 +697,7 @@ graph:
               url: http://dht-fleet-fullrt-7.dht.orrery-dht.svc.cluster.local:7070
           experiment: dht
           faults: []
+          logs: {containerLimitBytes: 4194304, isBestEffort: true, limitBytes: 67108864}
           operations: {find: 1, provide: 1}
           parameters: {settle: 500, valueSize: 1024}
           phases: {cooldownMs: 2000, measureMs: 90000, warmupMs: 10000}

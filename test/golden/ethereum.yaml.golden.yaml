@@ -44,7 +44,7 @@ experiment:
       - --http
       - --http.addr=0.0.0.0
       - --http.vhosts=*
-      - --http.api=eth
+      - --http.api=eth,txpool,admin
     containerName: execution
     containers:
       consensus:
@@ -394,7 +394,7 @@ graph:
                   - --http
                   - --http.addr=0.0.0.0
                   - --http.vhosts=*
-                  - --http.api=eth
+                  - --http.api=eth,txpool,admin
                 env:
                   - {name: ORRERY_POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
                   - {name: ORRERY_ORDINAL, valueFrom: {fieldRef: {fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']"}}}
@@ -701,6 +701,7 @@ graph:
         - {apiGroups: [""], resources: [pods/resize], verbs: [patch]}
         - {apiGroups: [""], resources: [configmaps], verbs: [get]}
         - {apiGroups: [""], resources: [pods], verbs: [patch]}
+        - {apiGroups: [""], resources: [pods/log], verbs: [get]}
   - orrery:workload:Conductor$kubernetes:rbac.authorization.k8s.io/v1:RoleBinding::conductor-binding:
       metadata: {labels: {owner: conductor ethereum conductor}, name: conductor, namespace: orrery-ethereum}
       roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: conductor}
@@ -887,6 +888,14 @@ graph:
         spec.json:
           afterLoadMs: 1374000
           arrival: {kind: open, process: uniform, ratePerSecond: 5}
+          capture:
+            items:
+              - {name: head, request: {headers: {}, json: {id: 1, jsonrpc: "2.0", method: eth_getBlockByNumber, params: [latest, true]}, post: /}}
+              - {name: syncing, request: {headers: {}, json: {id: 1, jsonrpc: "2.0", method: eth_syncing, params: []}, post: /}}
+              - {name: peers, request: {headers: {}, json: {id: 1, jsonrpc: "2.0", method: admin_peers, params: []}, post: /}}
+              - {name: pool, request: {headers: {}, json: {id: 1, jsonrpc: "2.0", method: txpool_content, params: []}, post: /}}
+            limitBytes: 8388608
+            timeoutMs: 5000
           chain: {depth: 0, needsAllTransactions: true, operations: [transfer, token_transfer, call, unusual], settleMs: 180000, weights: [1, 1, 1, 1]}
           conductorUrl: http://conductor.orrery-ethereum.svc.cluster.local:8070
           endpoints:
@@ -904,6 +913,7 @@ graph:
               links: {isolate: {ordinals: [3]}}
               shape: {bitsPerSecond: null, cut: true, delayMs: 0, duplicate: 0, inOrder: false, jitterMs: 0, loss: 0, reorder: 0, reorderMs: 0}
           linkAgents: {host: fault-agent.orrery-ethereum-faults.svc.cluster.local, port: 8075}
+          logs: {containerLimitBytes: 4194304, isBestEffort: true, limitBytes: 67108864}
           operations: {call: 1, token_transfer: 1, transfer: 8}
           parameters:
             chain:

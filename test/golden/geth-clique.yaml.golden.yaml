@@ -20,7 +20,7 @@ experiment:
     command:
       - sh
       - -c
-      - geth --cache 64 init --datadir /data /setup/shared/genesis.json && exec geth --datadir /data --networkid 1337 --syncmode full --gcmode archive --cache 64 --ipcdisable --config /setup/shared/peers.toml --nodekey /setup/member/nodekey --nodiscover --nat none --http --http.addr 0.0.0.0 --http.vhosts '*' --http.api eth --rpc.txfeecap 0 --keystore /setup/member/keystore --unlock 0 --password /dev/null --allow-insecure-unlock --mine --miner.gaslimit $GAS_LIMIT --miner.etherbase $(cat /setup/member/signer)
+      - geth --cache 64 init --datadir /data /setup/shared/genesis.json && exec geth --datadir /data --networkid 1337 --syncmode full --gcmode archive --cache 64 --ipcdisable --config /setup/shared/peers.toml --nodekey /setup/member/nodekey --nodiscover --nat none --http --http.addr 0.0.0.0 --http.vhosts '*' --http.api eth,txpool,admin --rpc.txfeecap 0 --keystore /setup/member/keystore --unlock 0 --password /dev/null --allow-insecure-unlock --mine --miner.gaslimit $GAS_LIMIT --miner.etherbase $(cat /setup/member/signer)
     cpu: 0.15
     env: {GAS_LIMIT: "30000000"}
     files:
@@ -300,7 +300,7 @@ graph:
               - command:
                   - sh
                   - -c
-                  - geth --cache 64 init --datadir /data /setup/shared/genesis.json && exec geth --datadir /data --networkid 1337 --syncmode full --gcmode archive --cache 64 --ipcdisable --config /setup/shared/peers.toml --nodekey /setup/member/nodekey --nodiscover --nat none --http --http.addr 0.0.0.0 --http.vhosts '*' --http.api eth --rpc.txfeecap 0 --keystore /setup/member/keystore --unlock 0 --password /dev/null --allow-insecure-unlock --mine --miner.gaslimit $GAS_LIMIT --miner.etherbase $(cat /setup/member/signer)
+                  - geth --cache 64 init --datadir /data /setup/shared/genesis.json && exec geth --datadir /data --networkid 1337 --syncmode full --gcmode archive --cache 64 --ipcdisable --config /setup/shared/peers.toml --nodekey /setup/member/nodekey --nodiscover --nat none --http --http.addr 0.0.0.0 --http.vhosts '*' --http.api eth,txpool,admin --rpc.txfeecap 0 --keystore /setup/member/keystore --unlock 0 --password /dev/null --allow-insecure-unlock --mine --miner.gaslimit $GAS_LIMIT --miner.etherbase $(cat /setup/member/signer)
                 env:
                   - {name: ORRERY_POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
                   - {name: ORRERY_ORDINAL, valueFrom: {fieldRef: {fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']"}}}
@@ -414,6 +414,7 @@ graph:
         - {apiGroups: [""], resources: [pods/exec], verbs: [create, get]}
         - {apiGroups: [""], resources: [pods/resize], verbs: [patch]}
         - {apiGroups: [""], resources: [configmaps], verbs: [get]}
+        - {apiGroups: [""], resources: [pods/log], verbs: [get]}
   - orrery:workload:Conductor$kubernetes:rbac.authorization.k8s.io/v1:RoleBinding::conductor-binding:
       metadata: {labels: {owner: conductor geth-clique conductor}, name: conductor, namespace: orrery-geth-clique}
       roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: conductor}
@@ -600,6 +601,14 @@ graph:
         spec.json:
           afterLoadMs: 955000
           arrival: {kind: open, process: uniform, ratePerSecond: 20}
+          capture:
+            items:
+              - {name: head, request: {headers: {}, json: {id: 1, jsonrpc: "2.0", method: eth_getBlockByNumber, params: [latest, true]}, post: /}}
+              - {name: syncing, request: {headers: {}, json: {id: 1, jsonrpc: "2.0", method: eth_syncing, params: []}, post: /}}
+              - {name: peers, request: {headers: {}, json: {id: 1, jsonrpc: "2.0", method: admin_peers, params: []}, post: /}}
+              - {name: pool, request: {headers: {}, json: {id: 1, jsonrpc: "2.0", method: txpool_content, params: []}, post: /}}
+            limitBytes: 8388608
+            timeoutMs: 5000
           chain: {depth: 6, needsAllTransactions: true, operations: [transfer, token_transfer, call, unusual], settleMs: 60000, weights: [1, 1, 1, 1, 1]}
           conductorUrl: http://conductor.orrery-geth-clique.svc.cluster.local:8070
           endpoints:
@@ -617,6 +626,7 @@ graph:
               links: {between: [{ordinals: [0, 2]}, {ordinals: [1, 3, 4]}]}
               shape: {bitsPerSecond: null, cut: true, delayMs: 0, duplicate: 0, inOrder: false, jitterMs: 0, loss: 0, reorder: 0, reorderMs: 0}
           linkAgents: {host: fault-agent.orrery-geth-clique-faults.svc.cluster.local, port: 8075}
+          logs: {containerLimitBytes: 4194304, isBestEffort: true, limitBytes: 67108864}
           operations: {call: 1, token_transfer: 1, transfer: 8}
           parameters:
             chain:

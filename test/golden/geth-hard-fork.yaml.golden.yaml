@@ -20,7 +20,7 @@ experiment:
     command:
       - sh
       - -c
-      - "sed 's/\"berlinBlock\".*/\"berlinBlock\": '$BERLIN_BLOCK/ /setup/shared/genesis.json >/tmp/genesis.json && geth --cache 64 init --datadir /data /tmp/genesis.json && exec geth --datadir /data --networkid 1337 --syncmode full --gcmode archive --cache 64 --ipcdisable --config /setup/shared/peers.toml --nodekey /setup/member/nodekey --nodiscover --nat none --http --http.addr 0.0.0.0 --http.vhosts '*' --http.api eth --rpc.txfeecap 0 --keystore /setup/member/keystore --unlock 0 --password /dev/null --allow-insecure-unlock --mine --miner.gaslimit $GAS_LIMIT --miner.etherbase $(cat /setup/member/signer)"
+      - "sed 's/\"berlinBlock\".*/\"berlinBlock\": '$BERLIN_BLOCK/ /setup/shared/genesis.json >/tmp/genesis.json && geth --cache 64 init --datadir /data /tmp/genesis.json && exec geth --datadir /data --networkid 1337 --syncmode full --gcmode archive --cache 64 --ipcdisable --config /setup/shared/peers.toml --nodekey /setup/member/nodekey --nodiscover --nat none --http --http.addr 0.0.0.0 --http.vhosts '*' --http.api eth,txpool,admin --rpc.txfeecap 0 --keystore /setup/member/keystore --unlock 0 --password /dev/null --allow-insecure-unlock --mine --miner.gaslimit $GAS_LIMIT --miner.etherbase $(cat /setup/member/signer)"
     cpu: 0.15
     env: {BERLIN_BLOCK: "null", GAS_LIMIT: "30000000"}
     files:
@@ -301,7 +301,7 @@ graph:
               - command:
                   - sh
                   - -c
-                  - "sed 's/\"berlinBlock\".*/\"berlinBlock\": '$BERLIN_BLOCK/ /setup/shared/genesis.json >/tmp/genesis.json && geth --cache 64 init --datadir /data /tmp/genesis.json && exec geth --datadir /data --networkid 1337 --syncmode full --gcmode archive --cache 64 --ipcdisable --config /setup/shared/peers.toml --nodekey /setup/member/nodekey --nodiscover --nat none --http --http.addr 0.0.0.0 --http.vhosts '*' --http.api eth --rpc.txfeecap 0 --keystore /setup/member/keystore --unlock 0 --password /dev/null --allow-insecure-unlock --mine --miner.gaslimit $GAS_LIMIT --miner.etherbase $(cat /setup/member/signer)"
+                  - "sed 's/\"berlinBlock\".*/\"berlinBlock\": '$BERLIN_BLOCK/ /setup/shared/genesis.json >/tmp/genesis.json && geth --cache 64 init --datadir /data /tmp/genesis.json && exec geth --datadir /data --networkid 1337 --syncmode full --gcmode archive --cache 64 --ipcdisable --config /setup/shared/peers.toml --nodekey /setup/member/nodekey --nodiscover --nat none --http --http.addr 0.0.0.0 --http.vhosts '*' --http.api eth,txpool,admin --rpc.txfeecap 0 --keystore /setup/member/keystore --unlock 0 --password /dev/null --allow-insecure-unlock --mine --miner.gaslimit $GAS_LIMIT --miner.etherbase $(cat /setup/member/signer)"
                 env:
                   - {name: ORRERY_POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
                   - {name: ORRERY_ORDINAL, valueFrom: {fieldRef: {fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']"}}}
@@ -421,6 +421,7 @@ graph:
         - {apiGroups: [""], resources: [pods], verbs: [patch]}
         - {apiGroups: [""], resources: [pods/log], verbs: [get]}
         - {apiGroups: [""], resourceNames: [orrery-replay], resources: [persistentvolumeclaims], verbs: [get, create, patch, delete]}
+        - {apiGroups: [""], resources: [pods/log], verbs: [get]}
   - orrery:workload:Conductor$kubernetes:rbac.authorization.k8s.io/v1:RoleBinding::conductor-binding:
       metadata: {labels: {owner: conductor geth-hard-fork conductor}, name: conductor, namespace: orrery-geth-hard-fork}
       roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: conductor}
@@ -513,6 +514,14 @@ graph:
         spec.json:
           afterLoadMs: 1905000
           arrival: {kind: open, process: uniform, ratePerSecond: 10}
+          capture:
+            items:
+              - {name: head, request: {headers: {}, json: {id: 1, jsonrpc: "2.0", method: eth_getBlockByNumber, params: [latest, true]}, post: /}}
+              - {name: syncing, request: {headers: {}, json: {id: 1, jsonrpc: "2.0", method: eth_syncing, params: []}, post: /}}
+              - {name: peers, request: {headers: {}, json: {id: 1, jsonrpc: "2.0", method: admin_peers, params: []}, post: /}}
+              - {name: pool, request: {headers: {}, json: {id: 1, jsonrpc: "2.0", method: txpool_content, params: []}, post: /}}
+            limitBytes: 8388608
+            timeoutMs: 5000
           chain: {depth: 6, needsAllTransactions: true, operations: [transfer, token_transfer, call, unusual], settleMs: 60000, weights: [1, 1, 1, 1, 1]}
           conductorUrl: http://conductor.orrery-geth-hard-fork.svc.cluster.local:8070
           endpoints:
@@ -526,7 +535,7 @@ graph:
             - activatesAt: 55
               atMs: 2000
               before:
-                - "{\"image\":{\"pull\":\"ethereum/client-go:v1.13.15\",\"go\":\"github.com/ethereum/go-ethereum/cmd/geth@v1.13.15\"},\"command\":[\"sh\",\"-c\",\"sed 's/\\\"berlinBlock\\\".*/\\\"berlinBlock\\\": '$BERLIN_BLOCK/ /setup/shared/genesis.json >/tmp/genesis.json && geth --cache 64 init --datadir /data /tmp/genesis.json && exec geth --datadir /data --networkid 1337 --syncmode full --gcmode archive --cache 64 --ipcdisable --config /setup/shared/peers.toml --nodekey /setup/member/nodekey --nodiscover --nat none --http --http.addr 0.0.0.0 --http.vhosts '*' --http.api eth --rpc.txfeecap 0 --keystore /setup/member/keystore --unlock 0 --password /dev/null --allow-insecure-unlock --mine --miner.gaslimit $GAS_LIMIT --miner.etherbase $(cat /setup/member/signer)\"],\"env\":{\"GAS_LIMIT\":\"30000000\",\"BERLIN_BLOCK\":\"null\"}}"
+                - "{\"image\":{\"pull\":\"ethereum/client-go:v1.13.15\",\"go\":\"github.com/ethereum/go-ethereum/cmd/geth@v1.13.15\"},\"command\":[\"sh\",\"-c\",\"sed 's/\\\"berlinBlock\\\".*/\\\"berlinBlock\\\": '$BERLIN_BLOCK/ /setup/shared/genesis.json >/tmp/genesis.json && geth --cache 64 init --datadir /data /tmp/genesis.json && exec geth --datadir /data --networkid 1337 --syncmode full --gcmode archive --cache 64 --ipcdisable --config /setup/shared/peers.toml --nodekey /setup/member/nodekey --nodiscover --nat none --http --http.addr 0.0.0.0 --http.vhosts '*' --http.api eth,txpool,admin --rpc.txfeecap 0 --keystore /setup/member/keystore --unlock 0 --password /dev/null --allow-insecure-unlock --mine --miner.gaslimit $GAS_LIMIT --miner.etherbase $(cat /setup/member/signer)\"],\"env\":{\"GAS_LIMIT\":\"30000000\",\"BERLIN_BLOCK\":\"null\"}}"
               index: 0
               kind: upgrade
               label: the version with BERLIN_BLOCK=55
@@ -537,7 +546,7 @@ graph:
                 command:
                   - sh
                   - -c
-                  - "sed 's/\"berlinBlock\".*/\"berlinBlock\": '$BERLIN_BLOCK/ /setup/shared/genesis.json >/tmp/genesis.json && geth --cache 64 init --datadir /data /tmp/genesis.json && exec geth --datadir /data --networkid 1337 --syncmode full --gcmode archive --cache 64 --ipcdisable --config /setup/shared/peers.toml --nodekey /setup/member/nodekey --nodiscover --nat none --http --http.addr 0.0.0.0 --http.vhosts '*' --http.api eth --rpc.txfeecap 0 --keystore /setup/member/keystore --unlock 0 --password /dev/null --allow-insecure-unlock --mine --miner.gaslimit $GAS_LIMIT --miner.etherbase $(cat /setup/member/signer)"
+                  - "sed 's/\"berlinBlock\".*/\"berlinBlock\": '$BERLIN_BLOCK/ /setup/shared/genesis.json >/tmp/genesis.json && geth --cache 64 init --datadir /data /tmp/genesis.json && exec geth --datadir /data --networkid 1337 --syncmode full --gcmode archive --cache 64 --ipcdisable --config /setup/shared/peers.toml --nodekey /setup/member/nodekey --nodiscover --nat none --http --http.addr 0.0.0.0 --http.vhosts '*' --http.api eth,txpool,admin --rpc.txfeecap 0 --keystore /setup/member/keystore --unlock 0 --password /dev/null --allow-insecure-unlock --mine --miner.gaslimit $GAS_LIMIT --miner.etherbase $(cat /setup/member/signer)"
                 env:
                   - {$patch: replace}
                   - {name: ORRERY_POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
@@ -546,7 +555,8 @@ graph:
                   - {name: GAS_LIMIT, value: "30000000"}
                   - {name: BERLIN_BLOCK, value: "55"}
                 image: orrery.dev/custom__geth-41c5b963:0123456789ab
-              version: "{\"image\":{\"pull\":\"ethereum/client-go:v1.13.15\",\"go\":\"github.com/ethereum/go-ethereum/cmd/geth@v1.13.15\"},\"command\":[\"sh\",\"-c\",\"sed 's/\\\"berlinBlock\\\".*/\\\"berlinBlock\\\": '$BERLIN_BLOCK/ /setup/shared/genesis.json >/tmp/genesis.json && geth --cache 64 init --datadir /data /tmp/genesis.json && exec geth --datadir /data --networkid 1337 --syncmode full --gcmode archive --cache 64 --ipcdisable --config /setup/shared/peers.toml --nodekey /setup/member/nodekey --nodiscover --nat none --http --http.addr 0.0.0.0 --http.vhosts '*' --http.api eth --rpc.txfeecap 0 --keystore /setup/member/keystore --unlock 0 --password /dev/null --allow-insecure-unlock --mine --miner.gaslimit $GAS_LIMIT --miner.etherbase $(cat /setup/member/signer)\"],\"env\":{\"GAS_LIMIT\":\"30000000\",\"BERLIN_BLOCK\":\"55\"}}"
+              version: "{\"image\":{\"pull\":\"ethereum/client-go:v1.13.15\",\"go\":\"github.com/ethereum/go-ethereum/cmd/geth@v1.13.15\"},\"command\":[\"sh\",\"-c\",\"sed 's/\\\"berlinBlock\\\".*/\\\"berlinBlock\\\": '$BERLIN_BLOCK/ /setup/shared/genesis.json >/tmp/genesis.json && geth --cache 64 init --datadir /data /tmp/genesis.json && exec geth --datadir /data --networkid 1337 --syncmode full --gcmode archive --cache 64 --ipcdisable --config /setup/shared/peers.toml --nodekey /setup/member/nodekey --nodiscover --nat none --http --http.addr 0.0.0.0 --http.vhosts '*' --http.api eth,txpool,admin --rpc.txfeecap 0 --keystore /setup/member/keystore --unlock 0 --password /dev/null --allow-insecure-unlock --mine --miner.gaslimit $GAS_LIMIT --miner.etherbase $(cat /setup/member/signer)\"],\"env\":{\"GAS_LIMIT\":\"30000000\",\"BERLIN_BLOCK\":\"55\"}}"
+          logs: {containerLimitBytes: 4194304, isBestEffort: true, limitBytes: 67108864}
           operations: {call: 1, token_transfer: 1, transfer: 2}
           parameters:
             chain:

@@ -24,7 +24,7 @@ experiment:
     command:
       - sh
       - -c
-      - geth --cache 64 init --datadir /data /setup/shared/genesis.json && exec geth --datadir /data --networkid 1337 --syncmode full --gcmode archive --cache 64 --ipcdisable --config /setup/shared/peers.toml --nodekey /setup/member/nodekey --nodiscover --nat none --http --http.addr 0.0.0.0 --http.vhosts '*' --http.api eth --rpc.txfeecap 0 --keystore /setup/member/keystore --unlock 0 --password /dev/null --allow-insecure-unlock --mine --miner.gaslimit $GAS_LIMIT --miner.etherbase $(cat /setup/member/signer)
+      - geth --cache 64 init --datadir /data /setup/shared/genesis.json && exec geth --datadir /data --networkid 1337 --syncmode full --gcmode archive --cache 64 --ipcdisable --config /setup/shared/peers.toml --nodekey /setup/member/nodekey --nodiscover --nat none --http --http.addr 0.0.0.0 --http.vhosts '*' --http.api eth,txpool,admin --rpc.txfeecap 0 --keystore /setup/member/keystore --unlock 0 --password /dev/null --allow-insecure-unlock --mine --miner.gaslimit $GAS_LIMIT --miner.etherbase $(cat /setup/member/signer)
     cpu: 0.15
     env: {GAS_LIMIT: "30000000"}
     files:
@@ -304,7 +304,7 @@ graph:
               - command:
                   - sh
                   - -c
-                  - geth --cache 64 init --datadir /data /setup/shared/genesis.json && exec geth --datadir /data --networkid 1337 --syncmode full --gcmode archive --cache 64 --ipcdisable --config /setup/shared/peers.toml --nodekey /setup/member/nodekey --nodiscover --nat none --http --http.addr 0.0.0.0 --http.vhosts '*' --http.api eth --rpc.txfeecap 0 --keystore /setup/member/keystore --unlock 0 --password /dev/null --allow-insecure-unlock --mine --miner.gaslimit $GAS_LIMIT --miner.etherbase $(cat /setup/member/signer)
+                  - geth --cache 64 init --datadir /data /setup/shared/genesis.json && exec geth --datadir /data --networkid 1337 --syncmode full --gcmode archive --cache 64 --ipcdisable --config /setup/shared/peers.toml --nodekey /setup/member/nodekey --nodiscover --nat none --http --http.addr 0.0.0.0 --http.vhosts '*' --http.api eth,txpool,admin --rpc.txfeecap 0 --keystore /setup/member/keystore --unlock 0 --password /dev/null --allow-insecure-unlock --mine --miner.gaslimit $GAS_LIMIT --miner.etherbase $(cat /setup/member/signer)
                 env:
                   - {name: ORRERY_POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
                   - {name: ORRERY_ORDINAL, valueFrom: {fieldRef: {fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']"}}}
@@ -420,6 +420,7 @@ graph:
         - {apiGroups: [""], resourceNames: [stored-data], resources: [configmaps], verbs: [patch]}
         - {apiGroups: [""], resources: [pods], verbs: [patch]}
         - {apiGroups: [""], resources: [pods/log], verbs: [get]}
+        - {apiGroups: [""], resources: [pods/log], verbs: [get]}
   - orrery:workload:Conductor$kubernetes:rbac.authorization.k8s.io/v1:RoleBinding::conductor-binding:
       metadata: {labels: {owner: conductor geth-split conductor}, name: conductor, namespace: orrery-geth-split}
       roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: conductor}
@@ -512,6 +513,14 @@ graph:
         spec.json:
           afterLoadMs: 1105000
           arrival: {kind: open, process: uniform, ratePerSecond: 5}
+          capture:
+            items:
+              - {name: head, request: {headers: {}, json: {id: 1, jsonrpc: "2.0", method: eth_getBlockByNumber, params: [latest, true]}, post: /}}
+              - {name: syncing, request: {headers: {}, json: {id: 1, jsonrpc: "2.0", method: eth_syncing, params: []}, post: /}}
+              - {name: peers, request: {headers: {}, json: {id: 1, jsonrpc: "2.0", method: admin_peers, params: []}, post: /}}
+              - {name: pool, request: {headers: {}, json: {id: 1, jsonrpc: "2.0", method: txpool_content, params: []}, post: /}}
+            limitBytes: 8388608
+            timeoutMs: 5000
           chain: {depth: 6, operations: [transfer, token_transfer, call, unusual], settleMs: 60000, weights: [1, 1, 1, 1, 1]}
           conductorUrl: http://conductor.orrery-geth-split.svc.cluster.local:8070
           endpoints:
@@ -524,7 +533,7 @@ graph:
           faults:
             - atMs: 1000
               before:
-                - "{\"image\":{\"pull\":\"ethereum/client-go:v1.10.7\",\"go\":\"github.com/ethereum/go-ethereum/cmd/geth@v1.10.7\",\"cgo\":true},\"command\":[\"sh\",\"-c\",\"geth --cache 64 init --datadir /data /setup/shared/genesis.json && exec geth --datadir /data --networkid 1337 --syncmode full --gcmode archive --cache 64 --ipcdisable --config /setup/shared/peers.toml --nodekey /setup/member/nodekey --nodiscover --nat none --http --http.addr 0.0.0.0 --http.vhosts '*' --http.api eth --rpc.txfeecap 0 --keystore /setup/member/keystore --unlock 0 --password /dev/null --allow-insecure-unlock --mine --miner.gaslimit $GAS_LIMIT --miner.etherbase $(cat /setup/member/signer)\"],\"env\":{\"GAS_LIMIT\":\"30000000\"}}"
+                - "{\"image\":{\"pull\":\"ethereum/client-go:v1.10.7\",\"go\":\"github.com/ethereum/go-ethereum/cmd/geth@v1.10.7\",\"cgo\":true},\"command\":[\"sh\",\"-c\",\"geth --cache 64 init --datadir /data /setup/shared/genesis.json && exec geth --datadir /data --networkid 1337 --syncmode full --gcmode archive --cache 64 --ipcdisable --config /setup/shared/peers.toml --nodekey /setup/member/nodekey --nodiscover --nat none --http --http.addr 0.0.0.0 --http.vhosts '*' --http.api eth,txpool,admin --rpc.txfeecap 0 --keystore /setup/member/keystore --unlock 0 --password /dev/null --allow-insecure-unlock --mine --miner.gaslimit $GAS_LIMIT --miner.etherbase $(cat /setup/member/signer)\"],\"env\":{\"GAS_LIMIT\":\"30000000\"}}"
               index: 0
               kind: upgrade
               label: geth@v1.10.8
@@ -536,7 +545,7 @@ graph:
                 command:
                   - sh
                   - -c
-                  - geth --cache 64 init --datadir /data /setup/shared/genesis.json && exec geth --datadir /data --networkid 1337 --syncmode full --gcmode archive --cache 64 --ipcdisable --config /setup/shared/peers.toml --nodekey /setup/member/nodekey --nodiscover --nat none --http --http.addr 0.0.0.0 --http.vhosts '*' --http.api eth --rpc.txfeecap 0 --keystore /setup/member/keystore --unlock 0 --password /dev/null --allow-insecure-unlock --mine --miner.gaslimit $GAS_LIMIT --miner.etherbase $(cat /setup/member/signer)
+                  - geth --cache 64 init --datadir /data /setup/shared/genesis.json && exec geth --datadir /data --networkid 1337 --syncmode full --gcmode archive --cache 64 --ipcdisable --config /setup/shared/peers.toml --nodekey /setup/member/nodekey --nodiscover --nat none --http --http.addr 0.0.0.0 --http.vhosts '*' --http.api eth,txpool,admin --rpc.txfeecap 0 --keystore /setup/member/keystore --unlock 0 --password /dev/null --allow-insecure-unlock --mine --miner.gaslimit $GAS_LIMIT --miner.etherbase $(cat /setup/member/signer)
                 env:
                   - {$patch: replace}
                   - {name: ORRERY_POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
@@ -544,7 +553,8 @@ graph:
                   - {name: ORRERY_HOST, value: $(ORRERY_POD).member.orrery-geth-split.svc.cluster.local}
                   - {name: GAS_LIMIT, value: "30000000"}
                 image: orrery.dev/custom__geth-36ef971b:0123456789ab
-              version: "{\"image\":{\"pull\":\"ethereum/client-go:v1.10.8\",\"go\":\"github.com/ethereum/go-ethereum/cmd/geth@v1.10.8\",\"cgo\":true},\"command\":[\"sh\",\"-c\",\"geth --cache 64 init --datadir /data /setup/shared/genesis.json && exec geth --datadir /data --networkid 1337 --syncmode full --gcmode archive --cache 64 --ipcdisable --config /setup/shared/peers.toml --nodekey /setup/member/nodekey --nodiscover --nat none --http --http.addr 0.0.0.0 --http.vhosts '*' --http.api eth --rpc.txfeecap 0 --keystore /setup/member/keystore --unlock 0 --password /dev/null --allow-insecure-unlock --mine --miner.gaslimit $GAS_LIMIT --miner.etherbase $(cat /setup/member/signer)\"],\"env\":{\"GAS_LIMIT\":\"30000000\"}}"
+              version: "{\"image\":{\"pull\":\"ethereum/client-go:v1.10.8\",\"go\":\"github.com/ethereum/go-ethereum/cmd/geth@v1.10.8\",\"cgo\":true},\"command\":[\"sh\",\"-c\",\"geth --cache 64 init --datadir /data /setup/shared/genesis.json && exec geth --datadir /data --networkid 1337 --syncmode full --gcmode archive --cache 64 --ipcdisable --config /setup/shared/peers.toml --nodekey /setup/member/nodekey --nodiscover --nat none --http --http.addr 0.0.0.0 --http.vhosts '*' --http.api eth,txpool,admin --rpc.txfeecap 0 --keystore /setup/member/keystore --unlock 0 --password /dev/null --allow-insecure-unlock --mine --miner.gaslimit $GAS_LIMIT --miner.etherbase $(cat /setup/member/signer)\"],\"env\":{\"GAS_LIMIT\":\"30000000\"}}"
+          logs: {containerLimitBytes: 4194304, isBestEffort: true, limitBytes: 67108864}
           operations: {unusual: 1}
           parameters:
             chain:

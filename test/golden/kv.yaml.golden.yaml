@@ -201,6 +201,7 @@ graph:
         - {apiGroups: [""], resources: [configmaps], verbs: [get]}
         - {apiGroups: [apps], resourceNames: [kv], resources: [statefulsets/scale], verbs: [get, patch]}
         - {apiGroups: [""], resourceNames: [kv-config], resources: [configmaps], verbs: [patch]}
+        - {apiGroups: [""], resources: [pods/log], verbs: [get]}
   - orrery:workload:Conductor$kubernetes:rbac.authorization.k8s.io/v1:RoleBinding::conductor-binding:
       metadata: {labels: {owner: conductor kv conductor}, name: conductor, namespace: orrery-kv}
       roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: conductor}
@@ -291,6 +292,7 @@ graph:
         spec.json:
           afterLoadMs: 463000
           arrival: {kind: open, process: uniform, ratePerSecond: 300}
+          capture: {items: [{name: status, request: {get: /status}}], limitBytes: 8388608, timeoutMs: 5000}
           conductorUrl: http://conductor.orrery-kv.svc.cluster.local:8070
           endpoints:
             - {group: replica, ordinal: 0, pod: kv-0, url: http://kv-0.kv.orrery-kv.svc.cluster.local:8080}
@@ -298,6 +300,7 @@ graph:
             - {group: replica, ordinal: 2, pod: kv-2, url: http://kv-2.kv.orrery-kv.svc.cluster.local:8080}
           experiment: kv
           faults: [{atMs: 15000, index: 0, kind: kill, target: {count: 1, role: leader}}]
+          logs: {containerLimitBytes: 4194304, isBestEffort: true, limitBytes: 67108864}
           operations: {get: 9, put: 1}
           parameters: {distribution: uniform, keys: 500, valueSize: 128}
           phases: {cooldownMs: 2000, measureMs: 30000, warmupMs: 5000}

@@ -440,6 +440,7 @@ graph:
         - {apiGroups: [""], resources: [pods/exec], verbs: [create, get]}
         - {apiGroups: [""], resources: [pods/resize], verbs: [patch]}
         - {apiGroups: [""], resources: [configmaps], verbs: [get]}
+        - {apiGroups: [""], resources: [pods/log], verbs: [get]}
   - orrery:workload:Conductor$kubernetes:rbac.authorization.k8s.io/v1:RoleBinding::conductor-binding:
       metadata: {labels: {owner: conductor litecoin conductor}, name: conductor, namespace: orrery-litecoin}
       roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: conductor}
@@ -626,6 +627,7 @@ graph:
         spec.json:
           afterLoadMs: 823000
           arrival: {kind: open, process: uniform, ratePerSecond: 3}
+          capture: {items: [], limitBytes: 8388608, timeoutMs: 5000}
           chain: {depth: 6, needsAllTransactions: true, operations: [pay], settleMs: 60000, weights: [1, 1, 1]}
           conductorUrl: http://conductor.orrery-litecoin.svc.cluster.local:8070
           endpoints:
@@ -641,6 +643,7 @@ graph:
               links: {isolate: {ordinals: [2]}}
               shape: {bitsPerSecond: null, cut: true, delayMs: 0, duplicate: 0, inOrder: false, jitterMs: 0, loss: 0, reorder: 0, reorderMs: 0}
           linkAgents: {host: fault-agent.orrery-litecoin-faults.svc.cluster.local, port: 8075}
+          logs: {containerLimitBytes: 4194304, isBestEffort: true, limitBytes: 67108864}
           operations: {pay: 1}
           parameters:
             chain:

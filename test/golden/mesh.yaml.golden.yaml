@@ -186,6 +186,7 @@ graph:
         - {apiGroups: [""], resources: [pods/exec], verbs: [create, get]}
         - {apiGroups: [""], resources: [pods/resize], verbs: [patch]}
         - {apiGroups: [""], resources: [configmaps], verbs: [get]}
+        - {apiGroups: [""], resources: [pods/log], verbs: [get]}
   - orrery:workload:Conductor$kubernetes:rbac.authorization.k8s.io/v1:RoleBinding::conductor-binding:
       metadata: {labels: {owner: conductor mesh conductor}, name: conductor, namespace: orrery-mesh}
       roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: conductor}
@@ -368,6 +369,7 @@ graph:
         spec.json:
           afterLoadMs: 540000
           arrival: {kind: open, process: uniform, ratePerSecond: 20}
+          capture: {items: [], limitBytes: 8388608, timeoutMs: 5000}
           conductorUrl: http://conductor.orrery-mesh.svc.cluster.local:8070
           endpoints:
             - {attributes: {peerId: mesh-0}, group: peer, ordinal: 0, pod: mesh-0, url: http://mesh-0.mesh.orrery-mesh.svc.cluster.local:8080}
@@ -439,6 +441,7 @@ graph:
               links: {isolate: {share: 0.3}}
               shape: {bitsPerSecond: null, cut: true, delayMs: 0, duplicate: 0, inOrder: false, jitterMs: 0, loss: 0, reorder: 0, reorderMs: 0}
           linkAgents: {host: fault-agent.orrery-mesh-faults.svc.cluster.local, port: 8075}
+          logs: {containerLimitBytes: 4194304, isBestEffort: true, limitBytes: 67108864}
           operations: {read: 1, write: 1}
           parameters: {entries: 200, interval: 1000, valueSize: 64}
           phases: {cooldownMs: 2000, measureMs: 60000, warmupMs: 5000}

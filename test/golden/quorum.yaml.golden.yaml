@@ -557,6 +557,7 @@ graph:
         - {apiGroups: [""], resources: [pods/exec], verbs: [create, get]}
         - {apiGroups: [""], resources: [pods/resize], verbs: [patch]}
         - {apiGroups: [""], resources: [configmaps], verbs: [get]}
+        - {apiGroups: [""], resources: [pods/log], verbs: [get]}
   - orrery:workload:Conductor$kubernetes:rbac.authorization.k8s.io/v1:RoleBinding::conductor-binding:
       metadata: {labels: {owner: conductor quorum conductor}, name: conductor, namespace: orrery-quorum}
       roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: conductor}
@@ -649,6 +650,14 @@ graph:
         spec.json:
           afterLoadMs: 795000
           arrival: {kind: open, process: uniform, ratePerSecond: 20}
+          capture:
+            items:
+              - name: head
+                request: {headers: {}, json: {id: 1, jsonrpc: "2.0", method: eth_getBlockByNumber, params: [latest, false]}, post: /}
+              - {name: peer-count, request: {headers: {}, json: {id: 1, jsonrpc: "2.0", method: net_peerCount, params: []}, post: /}}
+              - {name: pool, request: {headers: {}, json: {id: 1, jsonrpc: "2.0", method: txpool_content, params: []}, post: /}}
+            limitBytes: 8388608
+            timeoutMs: 5000
           chain: {depth: 0, operations: [transfer, contract_call, private_transfer, deploy], settleMs: 60000, weights: [1, 1, 1, 1, 1]}
           conductorUrl: http://conductor.orrery-quorum.svc.cluster.local:8070
           endpoints:
@@ -709,6 +718,7 @@ graph:
               url: http://quorum-4.quorum.orrery-quorum.svc.cluster.local:8545
           experiment: quorum
           faults: []
+          logs: {containerLimitBytes: 4194304, isBestEffort: true, limitBytes: 67108864}
           operations: {contract_call: 2, contract_read: 3, private_transfer: 1, transfer: 4}
           parameters: {valueSize: 32}
           phases: {cooldownMs: 10000, measureMs: 30000, warmupMs: 5000}
