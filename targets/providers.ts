@@ -47,12 +47,9 @@ export async function queryClusterTraits(
   context: string,
 ): Promise<Pick<ClusterTarget, "apiServerPort" | "forbidsLogs">> {
   // The import is lazy because the Kubernetes client is slow to load.
-  const { apiServerPort } = await import("./api-server.ts");
-  const { isAllowed, kubeConfigOf } = await import("./kube-client.ts");
+  const { apiServerPort, logAccess } = await import("./api-server.ts");
   const connection = { name: "context", kubeconfig: defaultKubeconfig(), context };
-  const port = await apiServerPort(connection);
-  const readsLogs = await isAllowed(kubeConfigOf(connection), { verb: "get", resource: "pods", subresource: "log" });
-  return { ...port, ...(!readsLogs && { forbidsLogs: true }) };
+  return { ...(await apiServerPort(connection)), ...(await logAccess(connection)) };
 }
 
 const stackLocationSchema = z.object({

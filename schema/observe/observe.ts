@@ -32,13 +32,10 @@ export const observeSchema = z
         description: "Additional report charts, as PromQL expressions by title. Prometheus is deployed for them.",
         examples: [{ "Commits a second": "sum by (pod) (rate(commits_total[10s]))" }],
       }),
-    logs: z
-      .boolean()
-      .optional()
-      .meta({
-        description:
-          "By default, up to 4 MiB of the log of each container are stored. `true` raises the limit to 64 MiB for all containers together, and `false` stores none. Log objectives and triggers imply `true`.",
-      }),
+    logs: z.boolean().optional().meta({
+      description:
+        "By default, up to 4 MiB of the log of each container are stored. `true` raises the limit to 64 MiB for all containers together, and `false` stores none. Log objectives and triggers imply `true`.",
+    }),
     traces: tracesSchema.optional(),
     replication: replicationSchema.optional(),
     earlierWrites: z.boolean().optional().meta({

@@ -85,6 +85,9 @@ const request = (fields: object) => ({ "network.operations.get": { get: "/kv/{ke
 
 /** One example for every error message in schema/. advice.test.ts fails if a message has no example. */
 export const mistakes: readonly Mistake[] = [
+  // schema/capture
+  ["custom", { "capture.paths": { WAL: "/data/wal" } }, { "capture.paths": { wal: "/data/wal" } }],
+  ["custom", { "capture.paths": { goroutines: "/tmp/stacks" } }, { "capture.paths": { stacks: "/tmp/stacks" } }],
   // schema/systems/custom.ts, custom-pods.ts, custom-requests.ts
   ["custom", { "network.image": { packages: ["No Package"] } }],
   ["ceramic", { "network.groups": [{ ipfs: { kind: "rust" } }], "workload.operations": { ipfs_put: 1 } }],

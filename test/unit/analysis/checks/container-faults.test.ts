@@ -1,6 +1,5 @@
 import { expect, test } from "vitest";
 import { podsReplaced } from "../../../../analysis/metrics/links.ts";
-import { failureAdvice } from "../../../../analysis/report/advice.ts";
 import { describeFaults } from "../../../../analysis/report/fault-narrative.ts";
 import { faultText } from "../../../../analysis/report/fault-text.ts";
 import { faultReleaseTimes } from "../../../../checkers/chain/judge/settle-period.ts";
@@ -73,7 +72,9 @@ test.each([
 ])("a crash of %s fails the run", async (_, crash) => {
   const summary = await summaryOf({ ends: [killed, crash] });
   expect(summary).toMatchObject({ verdict: "fail", metrics: { restarts: 1 } });
-  expect(failureAdvice(summary)).toContain(`kubectl logs kv-1 -c ${crash.container} --previous`);
+  expect(summary.damage).toMatchObject([
+    { kind: "crash", pod: "kv-1", text: expect.stringContaining(crash.container) },
+  ]);
 });
 
 test("deleting the pod during a container kill makes the run invalid", async () => {

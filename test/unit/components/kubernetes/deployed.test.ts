@@ -81,7 +81,11 @@ describe("a key-value store that the first release deployed", () => {
     const { volumeClaimTemplates, template: pod } = kv.spec as V1StatefulSetSpec;
     expect(volumeClaimTemplates?.map(({ metadata }) => metadata?.name)).toEqual(["data-of-3"]);
     const mounts = pod.spec?.containers.flatMap(({ volumeMounts = [] }) => volumeMounts) ?? [];
-    expect(mounts.filter(({ mountPath }) => mountPath === "/data").map(({ name }) => name)).toEqual(["data-of-3"]);
+    // Both the member and its shell mount the volume.
+    expect(mounts.filter(({ mountPath }) => mountPath === "/data").map(({ name }) => name)).toEqual([
+      "data-of-3",
+      "data-of-3",
+    ]);
   });
 
   test("can scale up: the peer list includes the new members, and the initial members are unchanged", async () => {
