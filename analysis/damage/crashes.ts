@@ -41,8 +41,10 @@ export async function readCrashes(folder: string, spec: RunSpec, conductor: Cond
   };
   const scan = () =>
     scanLines(folder, period, (line) => {
-      const search = bySource.get(sourceOf(line))?.find(({ fromMs, toMs }) => line.atMs >= fromMs && line.atMs <= toMs);
-      search?.finder.add(line.atMs, line.text);
+      // The periods of two exits overlap by the tolerance, in which a restarted program can already fail again.
+      for (const { fromMs, toMs, finder } of bySource.get(sourceOf(line)) ?? []) {
+        if (line.atMs >= fromMs && line.atMs <= toMs) finder.add(line.atMs, line.text);
+      }
     });
   // A crash counts without its line too, and `readRun` has already reported an unreadable log.
   await readOptional(scan, "The logs cannot be read.");

@@ -62,7 +62,7 @@ export class ContainerLog {
   #fileChanges = 0;
   #hasGap = false;
   #lineCount = 0;
-  /** The size of the lines since the last long pause in the log. */
+  /** The size of the lines since the last long pause or restart. */
   #characters = 0;
   #latest = { atMs: 0, lagMs: 0 };
 
@@ -189,6 +189,7 @@ export class ContainerLog {
     const missed = this.#tail.missedBefore(beforeAt).filter(({ at }) => Date.parse(at) >= this.#fromMs);
     for (const [index, line] of missed.entries()) this.#deliver(line, index === 0);
     if (missed.length > 0) this.#listener.onExit();
+    this.#characters = 0;
   }
 
   #deliver(line: LoggedLine, followsGap = false): void {
