@@ -103,14 +103,19 @@ function crashEvent({ conductor, measureFromMs }: CompleteRun, group: CrashGroup
   const hasSidecars = conductor.members?.pods.some((record) => record.pod === pod && record.containers.length > 1);
   const pods = [...new Set(group.map((crash) => crash.pod))].sort();
   const atMs = Math.round(crashTimeOf(first) - measureFromMs);
+  const text = `${hasSidecars ? `container ${container} of ${pod}` : pod} ${describeCrash(first)}`;
+  const code = `exit code ${exitCode}`;
   const detail = [
-    `exit code ${exitCode}`,
+    ...(text.includes(code) ? [] : [code]),
     ...(group.length > 1 ? [`${plural(group.length, "such exit")} of ${formatNames(pods)}`] : []),
   ].join("; ");
-  const text = `${hasSidecars ? `container ${container} of ${pod}` : pod} ${describeCrash(first)}`;
   // A member that crashes while it starts has been out of service since it was stopped.
   const earliestMs = Math.min(atMs, (restart?.stoppedAtMs ?? Infinity) - measureFromMs);
-  return { damage: { kind: "crash", at_ms: atMs, text, detail, pod }, earliestMs, latestMs: atMs };
+  return {
+    damage: { kind: "crash", at_ms: atMs, text, ...(detail !== "" && { detail }), pod },
+    earliestMs,
+    latestMs: atMs,
+  };
 }
 
 function describeCrash({ reason, exitCode, line, restart }: Crash): string {
