@@ -60,7 +60,7 @@ describeExtended("a program that is built from a working tree", () => {
 
     test("an interrupted card starts again after a rebuild, and --keep-failed keeps the failed network", async () => {
       const { file, results, build } = await createProject();
-      const check = ["check", file, "--only", "restart-all", "--keep-failed", "--results", results, "--json"];
+      const check = ["check", file, "--only", "restart-one", "--keep-failed", "--results", results, "--json"];
       await build("v1");
       expect(await interruptSecondRun(check)).toBe(130);
       expect(await exec("--", "touch", "/data/of-v1")).toMatchObject({ code: 0 });
