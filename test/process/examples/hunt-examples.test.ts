@@ -1,6 +1,7 @@
 import { globSync } from "node:fs";
 import { expect, test } from "vitest";
 import { loadExperiment } from "../../../schema/load.ts";
+import { planLogs } from "../../../schema/logs/log-format.ts";
 import { loadStudy } from "../../../schema/study/load.ts";
 
 test.each(globSync("examples/hunt/*.yaml"))("%s loads as a fault search with faults to choose from", async (file) => {
@@ -10,5 +11,5 @@ test.each(globSync("examples/hunt/*.yaml"))("%s loads as a fault search with fau
 
 test.each(globSync("examples/findings/*.yaml"))("%s is valid and keeps the members' logs", async (file) => {
   const { experiment } = await loadExperiment(file);
-  expect(experiment.observe?.logs).toBeTruthy();
+  expect(planLogs(experiment)).toBeDefined();
 });
