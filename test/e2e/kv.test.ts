@@ -114,8 +114,10 @@ describe.skipIf(!cluster.available)("kv on the local cluster", () => {
     expect(files).toEqual(
       expect.arrayContaining([
         "conductor.json",
+        "diagnostics.json",
         "environment.json",
         "experiment.yaml",
+        "logs.jsonl",
         "report.html",
         "spec.json",
         "summary.json",
