@@ -64,7 +64,13 @@ async function measureSize(members: number, folder: string, results: string) {
     const during = await simulateRun(await loadExperiment(file), cluster, { folder, runFolder, memberPort: port });
     await orrery("destroy", file, "--context", "bare", "--remove");
     const judge = 'await (await import("./analysis/summary.ts")).analyse(process.argv[1])';
-    const judging = await spawnMeasured(["--input-type=module", "--eval", judge, runFolder]).usage;
+    const judging = await spawnMeasured([
+      "--import=./test/support/register-checkers.ts",
+      "--input-type=module",
+      "--eval",
+      judge,
+      runFolder,
+    ]).usage;
     const report = await orrery("report", name, "--results", results);
     const { verdict } = JSON.parse(await readFile(join(runFolder, "summary.json"), "utf8"));
     if (verdict !== "pass")

@@ -22,7 +22,7 @@ export const measureStartOf = ({ started, phases }: Summary): number =>
 
 /** Returns the anchors of a run, the best starting point for debugging first. Of several with one name, the first counts. */
 export function anchorsOf(summary: Summary): Anchor[] {
-  const { damage = [], checkers = [], faults, phases, started } = summary;
+  const { damage = [], checkers = [], halts = [], faults, phases, started } = summary;
   if (started === null || phases === null) return [];
   const at = (atMs: number | null, name: string, title: string, pod?: string): Anchor[] =>
     atMs === null ? [] : [{ name, title, atMs, pod }];
@@ -37,6 +37,9 @@ export function anchorsOf(summary: Summary): Anchor[] {
       ...at(at_ms, "violation", "the first violation"),
       ...at(at_ms, `violation:${property}`, `the violation of ${property}`),
     ]),
+    ...halts
+      .toSorted((one, other) => one.from_ms - other.from_ms)
+      .flatMap(({ from_ms }) => at(from_ms, "halt", "the start of the first halt")),
     ...faults.flatMap((fault) =>
       at(fault.actedAtMs && fault.actedAtMs - measureStartOf(summary), `fault:${fault.index + 1}`, faultName(fault)),
     ),

@@ -28,7 +28,7 @@ export const command = new Command()
   .addOption(
     new Option(
       "--around <moment>",
-      "only the time around damage, violation, violation:<property>, fault:<number>, end, or a time",
+      "only the time around damage, violation, violation:<property>, halt, fault:<number>, end, or a time",
     ).conflicts(["from", "to"]),
   )
   .option("--window <duration>", "time before and after the moment of --around (default: 10s)", parseTime)

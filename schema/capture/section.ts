@@ -49,7 +49,12 @@ export const captureSchema = z
       description: "Commands whose standard output is saved, by name.",
       examples: [{ sizes: { command: ["du", "-a", "/data"], container: "shell" } }],
     }),
-    paths: named(z.string().startsWith("/", { error: 'a path begins with "/"' })).meta({
+    paths: named(
+      z
+        .string()
+        .startsWith("/", { error: 'a path begins with "/"' })
+        .meta({ examples: ["/data/wal"] }),
+    ).meta({
       description: "Files and folders to save, by name. A folder becomes a tar archive.",
       examples: [{ wal: "/data/wal" }],
     }),

@@ -1,6 +1,8 @@
+import { type OptionalResult, readDiagnostics } from "../../../analysis/results/optional-files.ts";
 import { measureStartMs } from "../../../analysis/results/read-run.ts";
 import type { Analysis } from "../../../analysis/summary.ts";
 import { messageOf } from "../../../schema/errors.ts";
+import type { Diagnostics } from "../../../schema/results/diagnostics.ts";
 import type { Summary } from "../../../schema/results/summary.ts";
 import { maxDiagnosedMoments } from "../../../schema/run/conductor-api.ts";
 import type { ConductorClient } from "../load/conductor-client.ts";
@@ -31,12 +33,23 @@ export async function collectDiagnostics(
     const isDestroyed = request.isDestroyedAfter?.(summary) === true;
     const retry = { ...retryOptions(request), forMs: retryForMs };
     await conductor.collectDiagnostics(folder, { momentsMs, isDestroyed }, retry, filter);
+    const warning = incompleteCapturesText(await readDiagnostics(folder));
+    if (warning !== undefined) console.warn(warning);
   } catch (error) {
     console.warn(`the members' state could not be saved: ${messageOf(error)}`);
   }
 }
 
-function damageOffsetsMs({ damage = [] }: Summary): number[] {
-  const offsetsMs = new Set(damage.flatMap(({ at_ms }) => at_ms ?? []));
+function incompleteCapturesText(diagnostics: OptionalResult<Diagnostics>): string | undefined {
+  if (diagnostics === null || "reason" in diagnostics) return diagnostics?.reason;
+  const { captures } = diagnostics;
+  const incomplete = captures.filter(({ problem }) => problem !== undefined).length;
+  return incomplete === 0
+    ? undefined
+    : `${incomplete} of ${captures.length} captures failed or were cut off; the report gives the reasons`;
+}
+
+function damageOffsetsMs({ damage = [], halts = [] }: Summary): number[] {
+  const offsetsMs = new Set([...damage.flatMap(({ at_ms }) => at_ms ?? []), ...halts.map(({ from_ms }) => from_ms)]);
   return [...offsetsMs].sort((one, other) => one - other).slice(0, maxDiagnosedMoments);
 }

@@ -1,9 +1,10 @@
 import { once } from "node:events";
-import { createServer, type RequestListener } from "node:http";
+import { createServer, type RequestListener, type ServerResponse } from "node:http";
 import { request } from "node:https";
 import type { AddressInfo } from "node:net";
 import { text } from "node:stream/consumers";
 import { WebSocketServer } from "ws";
+import { crashCommand } from "../../../workloads/conductor/faults/signal-scripts.ts";
 import type { BareApiServer } from "./api-server.ts";
 
 async function listen(listener: RequestListener, port = 0) {
@@ -25,15 +26,23 @@ export function startSharedStore(port: number) {
   }, port);
 }
 
+/** Answers a request for the log of a container that wrote one line when it started, and has never restarted. */
+function serveLog(query: URLSearchParams, response: ServerResponse): void {
+  response.writeHead(query.get("previous") === "true" ? 400 : 200).write("2026-01-01T00:00:00.000000000Z started\n");
+  if (query.get("follow") !== "true") response.end();
+}
+
 /**
- * Forwards the conductor's requests to an API server with fake nodes. There is no kubelet to run a command in a pod, so
- * the proxy handles an exec request by simulating the container crash of a kill fault.
+ * Forwards the conductor's requests to an API server with fake nodes. There is no kubelet, so the proxy serves the logs,
+ * and simulates the container crash of a kill fault. Any other command succeeds without output.
  */
 export async function startKubeletProxy(api: BareApiServer) {
   const { clusters, users } = JSON.parse(api.kubeconfig());
   const { server: upstream, "certificate-authority-data": certificate } = clusters[0].cluster;
   const ca = Buffer.from(certificate, "base64");
   const proxy = await listen((incoming, response) => {
+    const { pathname, searchParams } = new URL(incoming.url ?? "", upstream);
+    if (pathname.endsWith("/log")) return serveLog(searchParams, response);
     const headers = { ...incoming.headers, authorization: `Bearer ${users[0].user.token}` };
     const forwarded = request(
       `${upstream}${incoming.url}`,
@@ -48,10 +57,12 @@ export async function startKubeletProxy(api: BareApiServer) {
   });
   const sockets = new WebSocketServer({ server: proxy.server, handleProtocols: () => "v5.channel.k8s.io" });
   sockets.on("connection", async (client, { url = "" }) => {
-    const state = { terminated: { exitCode: 137, reason: "Error" } };
-    const patch = [{ op: "replace", path: "/status/containerStatuses/0/state", value: state }];
-    await api.send("PATCH", url.replace(/\/exec\?.*/, "/status"), patch, "application/json-patch+json");
-    client.send(Buffer.from("\u0001stopped 1\nkilled 1\n"));
+    if (new URL(url, upstream).searchParams.getAll("command").at(-1) === crashCommand.command.at(-1)) {
+      const state = { terminated: { exitCode: 137, reason: "Error" } };
+      const patch = [{ op: "replace", path: "/status/containerStatuses/0/state", value: state }];
+      await api.send("PATCH", url.replace(/\/exec\?.*/, "/status"), patch, "application/json-patch+json");
+      client.send(Buffer.from("\u0001stopped 1\nkilled 1\n"));
+    }
     client.send(Buffer.from(`\u0003${JSON.stringify({ status: "Success" })}`));
   });
   return proxy;
