@@ -52,6 +52,26 @@ describe.skipIf(!cluster.available)("the folder of a failed run", () => {
     ]);
   });
 
+  test("has none of the stack's keys", async () => {
+    const env = cluster.environment();
+    const results = await mkdtemp(join(tmpdir(), "orrery-diagnostics-"));
+    const name = `keys-${process.pid}`;
+    const settings = [
+      `name=${name}`,
+      "faults=[]",
+      "workload.phases={warmup: 1s, measure: 5s}",
+      "objectives=[{log: never logged, min: 1}]",
+      "capture.paths={key: /run/orrery/identity/group-key}",
+    ].flatMap((setting) => ["--set", setting]);
+    onTestFinished(async () => {
+      await removeStack("examples/kv.yaml", env, ...settings);
+      await rm(results, { recursive: true });
+    });
+    const { summary } = await runExperiment(["examples/kv.yaml", "--results", results, ...settings], env);
+    const captured = await readFile(join(results, name, summary.run, "captures/end/kv-0/key.txt"), "utf8");
+    expect(captured).toBe("".padEnd(64, "5ec2e7"));
+  });
+
   test("has the panic that follows 200 MB of log lines, and the data of the member that keeps crashing", async () => {
     const { summary, pathOf, read, omittedLines } = await runLedger("crash", {
       commands: { files: { command: ["ls", "/data"], container: "shell" } },

@@ -37,7 +37,7 @@ interface StoredSegment {
 }
 
 interface SpooledLog extends Source {
-  readonly segments: StoredSegment[];
+  segments: StoredSegment[];
   open: { readonly texts: string[]; bytes: number; readonly fromMs: number; toMs: number } | undefined;
 }
 
@@ -48,6 +48,20 @@ const shareAfterEviction = 0.75;
 const entryOf = (line: LogLine): string => `${JSON.stringify(line)}\n`;
 const totalBytes = (segments: readonly StoredSegment[]): number => segments.reduce((sum, { bytes }) => sum + bytes, 0);
 const intactSegments = ({ segments }: SpooledLog): StoredSegment[] => segments.filter(({ isEvicted }) => !isEvicted);
+
+/** Joins adjacent segments that have no lines left, so that the memory does not grow with the length of a run. */
+function mergeEmptySegments(segments: readonly StoredSegment[]): StoredSegment[] {
+  const merged: StoredSegment[] = [];
+  for (const segment of segments) {
+    const last = merged.at(-1);
+    if (last?.diskBytes === 0 && segment.diskBytes === 0) {
+      merged[merged.length - 1] = { ...last, toMs: segment.toMs, lines: last.lines + segment.lines };
+    } else {
+      merged.push(segment);
+    }
+  }
+  return merged;
+}
 
 /**
  * Holds the logs of a run on disk until the verdict shows which parts matter. Many violations are found only by the
@@ -154,12 +168,14 @@ export class LogSpool {
   async #evict(): Promise<void> {
     const sizes = this.#sizes();
     const shareBytes = fairShare(sizes, shareAfterEviction * sizes.reduce((sum, size) => sum + size, 0));
-    for (const segments of [...this.#logs.values()].map(intactSegments)) {
+    for (const log of this.#logs.values()) {
+      const segments = intactSegments(log);
       const selected = selectSegments(segments, this.momentsMs, shareBytes);
       for (const segment of segments.filter((one) => !selected.has(one))) {
         this.#write(segment, await this.#judgedText(segment));
         segment.isEvicted = true;
       }
+      log.segments = mergeEmptySegments(log.segments);
     }
   }
 

@@ -47,6 +47,21 @@ test("rejects selections that the run does not have, and names the choices", asy
   await expect(read({ window: 1 })).rejects.toThrow(/needs --around/);
 });
 
+test("an invalid run without damage points to the logs around its halt", async () => {
+  const { folder, summary } = await openRun();
+  const halted = {
+    ...summary,
+    verdict: "invalid" as const,
+    damage: [],
+    halts: [{ from_ms: 6_000, to_ms: null, text: "" }],
+  };
+  expect(nextSteps(halted, folder, "/")[0]).toContain("--around halt");
+  expect(await filterOf({ around: "halt", window: 1 }, folder, halted, 0)).toMatchObject({
+    fromMs: 5_999,
+    toMs: 6_001,
+  });
+});
+
 test("reports damaged files, and keeps the intact lines", async () => {
   const { folder, read } = await openRun();
   await appendFile(join(folder, "logs.jsonl"), '{"atMs":');
