@@ -184,12 +184,12 @@ export const summarySchema = z.strictObject({
       errors_by_code: z.record(z.string(), z.int()),
       /** The most common failures, the largest group first; absent if there were none, and for older results. */
       failures: z.array(failureGroupSchema).optional(),
+      /** True if the time until finality was measured, even if too few operations became final for any percentile. */
+      has_finality: z.literal(true).optional(),
       /**
        * The operations per second that were scheduled in the measure phase, and that succeeded in it regardless of when
        * they were scheduled.
        */
-      /** True if the time until finality was measured, even if too few operations became final for any percentile. */
-      has_finality: z.literal(true).optional(),
       offered_rate: z.number(),
       achieved_rate: z.number(),
       /** The latency of all requests from their intended send time, merged over all workers. */

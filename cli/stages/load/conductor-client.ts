@@ -124,7 +124,6 @@ export class ConductorClient {
       const { status, body } = await retryClusterRequest(send, retry);
       if (status === 204) return await this.#fetchInto(folder, retry, filter);
       if (status !== 202) throw new RunFailure(`the conductor answered ${status}: ${body.toString().slice(0, 300)}`);
-      retry.signal?.throwIfAborted();
     }
   }
 
