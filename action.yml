@@ -9,6 +9,9 @@ inputs:
   runs:
     description: Runs of each experiment. The default is as many as its baseline has, or 1.
     default: ""
+  parallel:
+    description: Number of networks that run at once, or auto. The default is auto for report cards and fault searches, and otherwise 1.
+    default: ""
   base:
     description: Branch to read the baselines from. If empty, they are read from the working tree.
     default: ${{ github.base_ref }}
@@ -77,6 +80,7 @@ runs:
       env:
         INPUT_FILES: ${{ inputs.files }}
         INPUT_RUNS: ${{ inputs.runs }}
+        INPUT_PARALLEL: ${{ inputs.parallel }}
         INPUT_BASE: ${{ inputs.base }}
         INPUT_TARGET: ${{ inputs.target }}
         INPUT_ARGS: ${{ inputs.args }}
@@ -90,6 +94,9 @@ runs:
         fi
         if [[ -n $INPUT_RUNS ]]; then
           options+=(--runs "$INPUT_RUNS")
+        fi
+        if [[ -n $INPUT_PARALLEL ]]; then
+          options+=(--parallel "$INPUT_PARALLEL")
         fi
         if [[ -n $INPUT_BASE ]]; then
           base="refs/remotes/origin/$INPUT_BASE"

@@ -7,19 +7,22 @@ import { isFailingProperty } from "../analysis/verdict.ts";
 import { InputError, messageOf, RunFailure } from "../schema/errors.ts";
 import type { Baseline, RunRecord } from "../schema/results/comparison.ts";
 import type { Summary } from "../schema/results/summary.ts";
+import { allFinished } from "../toolchain/parallel.ts";
 import { type FileResult, noResult, worstVerdict } from "./job-result.ts";
 
 export interface JudgedRun {
   readonly summary: Summary;
   readonly record: RunRecord;
+  /** Present if the network of the run could not be destroyed. */
+  readonly destroyError?: unknown;
 }
 
 /** Runs one experiment on a cluster. */
 export interface ExperimentRunner {
-  /** Deploys a new network and runs the experiment on it. */
+  /** Deploys a new network, runs the experiment on it and destroys it. See {@link runAndDestroy}. */
   run(): Promise<JudgedRun>;
-  /** Destroys the network that `run` deployed, also if `run` threw. */
-  destroy(): Promise<void>;
+  /** Returns the number of runs that can execute side by side. */
+  slots(): number;
 }
 
 export interface ExperimentJob {
@@ -41,49 +44,66 @@ export async function checkExperiment(job: ExperimentJob, runner: ExperimentRunn
   const wanted = job.runs ?? Math.max(1, ...job.baselines.map(({ runs }) => runs.length));
   const passed: RunRecord[] = [];
   const repeated: Summary[] = [];
-  let last: Summary | undefined;
+  const judged: Summary[] = [];
+  /** Returns the run that the result shows. No later or concurrent run hides one that did not pass. */
+  const decisive = (): Summary | undefined =>
+    judged.find(({ verdict }) => verdict === "fail") ??
+    judged.find(({ verdict }) => verdict === "invalid") ??
+    judged.at(-1) ??
+    repeated.at(-1);
 
-  const attempt = async (): Promise<JudgedRun> => {
-    const run = await runner.run().catch((error: unknown) => destroyAndRethrow(runner, error));
-    last = run.summary;
-    await runner.destroy();
-    return run;
+  const attempt = async (mayRepeat: boolean): Promise<void> => {
+    const { summary, record, destroyError } = await runner.run();
+    if (mayRepeat && destroyError === undefined && isRepeatable(summary)) {
+      repeated.push(summary);
+      return await attempt(false);
+    }
+    judged.push(summary);
+    if (summary.verdict === "pass") passed.push(record);
+    if (destroyError !== undefined) throw destroyError;
   };
   const resultOf = (findings: readonly PartialVerdict[]): FileResult => ({
     file: job.file,
     verdict: worstVerdict(findings),
     reason: findings.map(({ reason }) => reason).join(" "),
     repeated,
-    run: last,
+    run: decisive(),
     details: findings.flatMap(({ details }) => details),
   });
 
   try {
     while (true) {
-      let run = await attempt();
-      if (isRepeatable(run.summary)) {
-        repeated.push(run.summary);
-        run = await attempt();
-      }
-      const finding = verdictOfRun(run.summary);
+      const length = Math.min(wanted - passed.length, runner.slots());
+      await allFinished(Array.from({ length }, () => attempt(true)));
+      const finding = verdictOfRun(decisive() as Summary);
       if (finding.verdict !== "pass") return resultOf([finding]);
-      passed.push(run.record);
       const comparisons = job.baselines.map((baseline) => compareWith(baseline, passed, job.comparison));
       if (passed.length < wanted && comparisons.every(({ isComparable }) => isComparable)) continue;
       const count = `${plural(passed.length, "run")} passed${comparisons.length === 0 ? "; there is no baseline" : ""}.`;
       return resultOf([{ ...finding, reason: `${finding.reason} ${count}` }, ...comparisons]);
     }
   } catch (error) {
+    const last = decisive();
     const findings = last === undefined || last.verdict === "pass" ? [] : [verdictOfRun(last)];
     return { ...resultOf([noResult(job.file, messageOf(error)), ...findings]), error };
   }
 }
 
-async function destroyAndRethrow(runner: ExperimentRunner, error: unknown): Promise<never> {
-  await runner.destroy().catch((second: unknown) => {
-    throw new RunFailure(`${messageOf(error)}\nThe network could not be destroyed either: ${messageOf(second)}`);
+/** Destroys the network after a run, also if the run threw. A failure to destroy it hides neither a verdict nor an error. */
+export async function runAndDestroy<Run extends object>(
+  run: () => Promise<Run>,
+  destroy: () => Promise<void>,
+): Promise<Run & Pick<JudgedRun, "destroyError">> {
+  const result = await run().catch(async (error: unknown) => {
+    await destroy().catch((second: unknown) => {
+      throw new RunFailure(`${messageOf(error)}\nThe network could not be destroyed either: ${messageOf(second)}`);
+    });
+    throw error;
   });
-  throw error;
+  return await destroy().then(
+    () => result,
+    (destroyError: unknown) => ({ ...result, destroyError }),
+  );
 }
 
 /** Returns true for an invalid run that found no violation. A passing second attempt must not hide a violation. */

@@ -1,9 +1,8 @@
 import { join, resolve } from "node:path";
-import { toLoadedRun } from "../analysis/compare/runs.ts";
 import { studyHeadline, studyOutcome } from "../analysis/study/outcome.ts";
 import { reportCardSuite } from "../analysis/study/report-card-formats.ts";
 import { renderStudyMarkdown } from "../analysis/study/reports.ts";
-import { checkExperiment, type ExperimentRunner } from "../ci/job-experiment.ts";
+import { checkExperiment, type ExperimentJob } from "../ci/job-experiment.ts";
 import { matchFiles, readBaselines } from "../ci/job-inputs.ts";
 import { jobText, publishJob, type ReportPaths, writeJobReports } from "../ci/job-reports.ts";
 import { type FileResult, noResult, worstVerdict } from "../ci/job-result.ts";
@@ -13,25 +12,26 @@ import { readTextFile } from "../schema/files/text-file.ts";
 import type { LoadedExperiment } from "../schema/load.ts";
 import { type LoadedStudy, loadStudy } from "../schema/study/load.ts";
 import { isStudy } from "../schema/study/study.ts";
+import { allFinished } from "../toolchain/parallel.ts";
 import { readExperiment } from "./read-experiment.ts";
-import { destroyAfterRuns } from "./stages/clean-up/clean-up.ts";
-import { printVerdict } from "./stages/judge/judge.ts";
-import { newRunId, type ReadyStack } from "./stages/request.ts";
-import { executeRun, setUp } from "./stages/run.ts";
+import { withClusterSlots } from "./slots/cluster-slots.ts";
+import { newNetworkRunners } from "./slots/new-network-runs.ts";
+import type { ParallelOptions } from "./slots/parallel-option.ts";
 import { runOrResumeStudy } from "./studies/run-or-resume.ts";
 import { type ComparisonOptions, comparisonSettings } from "./terminal/comparison-options.ts";
 import type { ResultsOptions, Session } from "./terminal/session.ts";
 
-export interface JobOptions extends ResultsOptions, ComparisonOptions, ReportPaths {
+export interface JobOptions extends ResultsOptions, ComparisonOptions, ParallelOptions, ReportPaths {
   readonly runs?: number;
   readonly base?: string;
   readonly baselines: string;
 }
 
 /** A validated file that is ready to run. */
-interface Task {
-  readonly file: string;
-  run(): Promise<FileResult>;
+type Task = ExperimentTask | { readonly file: string; readonly study: LoadedStudy };
+
+interface ExperimentTask extends ExperimentJob {
+  readonly loaded: LoadedExperiment;
 }
 
 const unfinished = "The job stopped before there was a verdict.";
@@ -53,13 +53,7 @@ export async function runJob(patterns: readonly string[], options: JobOptions, s
     throw error;
   });
 
-  const results = tasks.map(({ file }) => noResult(file, unfinished));
-  for (const [index, { file, run }] of tasks.entries()) {
-    if (session.signals.command.aborted) break;
-    session.console.info(`running ${file} (${index + 1} of ${tasks.length})`);
-    results[index] = await run().catch((error: unknown) => ({ ...noResult(file, messageOf(error)), error }));
-    await writeJobReports(results, options);
-  }
+  const results = await runTasks(tasks, options, session);
   await publishJob(results, options);
 
   const verdict = worstVerdict(results);
@@ -77,6 +71,38 @@ export async function runJob(patterns: readonly string[], options: JobOptions, s
   process.exitCode = exitCodes[verdict];
 }
 
+/** Runs the files in order. With several slots, all experiments start with the first one, and each study has the slots to itself. */
+async function runTasks(tasks: readonly Task[], options: JobOptions, session: Session): Promise<FileResult[]> {
+  const { parallel = 1 } = options;
+  const finished = new Map<Task, FileResult>();
+  const results = () => tasks.map((task) => finished.get(task) ?? noResult(task.file, unfinished));
+  let written = Promise.resolve();
+  const finish = async (task: Task, result: FileResult): Promise<void> => {
+    finished.set(task, result);
+    written = written.then(() => writeJobReports(results(), options));
+    await written;
+  };
+  const runExperiments = (group: readonly ExperimentTask[]) =>
+    withClusterSlots({ parallel, experiments: group.map(({ loaded }) => loaded), options }, session, async (slots) => {
+      await slots.removeLeftovers();
+      const runnerOf = newNetworkRunners(slots, options, session);
+      await allFinished(group.map(async (task) => finish(task, await checkExperiment(task, runnerOf(task.loaded)))));
+    });
+
+  for (const task of tasks) {
+    if (session.signals.command.aborted || finished.has(task)) continue;
+    const group = "study" in task || parallel === 1 ? [task] : tasks.filter((one) => "loaded" in one);
+    for (const one of group) session.console.info(`running ${one.file} (${tasks.indexOf(one) + 1} of ${tasks.length})`);
+    try {
+      if ("study" in task) await finish(task, await checkStudy(task.study, task.file, options, session));
+      else await runExperiments(group.filter((one) => "loaded" in one));
+    } catch (error) {
+      for (const one of group) await finish(one, { ...noResult(one.file, messageOf(error)), error });
+    }
+  }
+  return results();
+}
+
 /** Validates all inputs before anything is deployed. */
 async function readTasks(patterns: readonly string[], options: JobOptions, session: Session): Promise<Task[]> {
   const files = matchFiles(patterns);
@@ -87,12 +113,11 @@ async function readTasks(patterns: readonly string[], options: JobOptions, sessi
     if (isStudy(String(await readTextFile(file, "examples/kv.yaml")))) {
       const study = await loadStudy(file, options.set);
       for (const warning of study.base.warnings) session.console.warn(formatProblem(warning));
-      tasks.push({ file, run: () => checkStudy(study, file, options, session) });
+      tasks.push({ file, study });
     } else {
       const loaded = await readExperiment([file], session, options);
       const baselines = stored.filter(({ runs }) => runs.some((run) => run.experiment === loaded.experiment.name));
-      const job = { file, baselines, runs: options.runs, comparison };
-      tasks.push({ file, run: () => checkExperiment(job, clusterRunner(loaded, options, session)) });
+      tasks.push({ file, loaded, baselines, runs: options.runs, comparison });
     }
   }
   return tasks;
@@ -117,32 +142,5 @@ async function checkStudy(
     repeated: [],
     scenarios: record.scenarios && reportCardSuite(record),
     details: [renderStudyMarkdown(record)],
-  };
-}
-
-function clusterRunner(loaded: LoadedExperiment, options: JobOptions, session: Session): ExperimentRunner {
-  const { name } = loaded.experiment;
-  const { console } = session;
-  let owned: ReadyStack | undefined;
-  return {
-    async run() {
-      const ready = await setUp(loaded, options, session);
-      if (ready.wasDeployed) {
-        const fix = `Run \`orrery destroy ${ready.stack.name}\` if it is no longer needed, or pass --set name=<another>.`;
-        throw fileInputError("name", `the network ${name} is already deployed, and a CI job needs a new one.`, fix);
-      }
-      owned = ready;
-      const results = resolve(options.results);
-      const run = newRunId(new Date());
-      const outcome = await executeRun({ loaded, ...ready, run, results, isDestroyedAfter: () => true, ...session });
-      // Standard output is reserved for the verdict of the job.
-      printVerdict(outcome, { ...console, result: console.info });
-      return { summary: outcome.summary, record: toLoadedRun(outcome.analysis).record };
-    },
-    async destroy() {
-      const ready = owned;
-      owned = undefined;
-      if (ready !== undefined && !session.signals.command.aborted) await destroyAfterRuns(ready, session);
-    },
   };
 }

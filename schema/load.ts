@@ -31,6 +31,8 @@ export interface LoadedExperiment {
   readonly files: readonly string[];
   /** The field overrides that were applied. */
   readonly changes: Changes;
+  /** Present for the renamed copy that a parallel slot deploys. `of` is the name of the original. */
+  readonly slot?: { readonly number: number; readonly of: string };
 }
 
 /** Field overrides. Each key is a path, such as `network.peers`, and each value is YAML. */

@@ -1,4 +1,5 @@
 import type { Objective } from "../../schema/objectives/objectives.ts";
+import type { Summary } from "../../schema/results/summary.ts";
 import { systemOf } from "../../schema/systems/index.ts";
 import { hasCrashDuring } from "../damage/crashes.ts";
 import type { CompleteRun, MeasuredRun } from "../measured-run.ts";
@@ -6,7 +7,7 @@ import { parseLatencyMetric } from "../metrics/measured-operations.ts";
 import { judgeObjectives } from "../objectives.ts";
 import { formatRatio } from "../report/format.ts";
 import { forEachOperation, type LoggedOperation } from "../results/events.ts";
-import type { WorkerData } from "../results/read-run.ts";
+import type { RunData, WorkerData } from "../results/read-run.ts";
 import type { CheckFindings, ValidityCheck } from "./check.ts";
 import { reasons } from "./check-texts.ts";
 import { validityThresholds } from "./thresholds.ts";
@@ -75,12 +76,29 @@ export function wasShortOfCpu(
   maxStolen: number = validityThresholds.maxNodeStolen,
 ): boolean {
   const isInPeriod = (second: number) => second * 1000 >= fromMs - startAtMs - 1000 && second * 1000 < toMs - startAtMs;
-  const seconds = workers
-    .flatMap(({ result: { health, recovery } }) => [
-      ...shortagesOf([health.supply ?? [], recovery?.supply ?? []].flat(), maxStolen),
-    ])
+  const seconds = samplesOf({ workers })
+    .flatMap((own) => [...shortagesOf(own, maxStolen)])
     .filter(([at]) => isInPeriod(at));
   return seconds.length > 0 && 2 * seconds.filter(([, sign]) => sign !== null).length >= seconds.length;
+}
+
+const samplesOf = ({ workers }: Pick<RunData, "workers">): CpuSample[][] =>
+  workers.map(({ result: { health, recovery } }) => [health.supply ?? [], recovery?.supply ?? []].flat());
+
+/** Even a machine with enough CPU is fully used for a few seconds while pods start. */
+const usualShortShare = 0.1;
+
+/** Returns true if a run may have had another result with more CPU. It does not change the verdict. */
+export function lackedCpu({ reasons: invalid }: Pick<Summary, "reasons">, run: Pick<RunData, "workers">): boolean {
+  const seconds = samplesOf(run).flatMap((own) => [...shortagesOf(own, validityThresholds.maxNodeStolen).values()]);
+  const short = seconds.filter((sign) => sign !== null);
+  return invalid.some(({ machine }) => machine) || short.length > usualShortShare * seconds.length;
+}
+
+/** Returns the mean share of their CPU time in which the drivers' nodes were busy, or 0 if it is unknown. */
+export function usualNodeBusyShare(run: Pick<RunData, "workers">): number {
+  const shares = samplesOf(run).flatMap((own) => own.flatMap(({ nodeBusy }) => nodeBusy ?? []));
+  return shares.reduce((sum, share) => sum + share / shares.length, 0);
 }
 
 /** Invalidates the run if most of the operations that count against an objective ran during a CPU shortage. */

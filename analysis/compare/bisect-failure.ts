@@ -1,4 +1,5 @@
 import type { Summary } from "../../schema/results/summary.ts";
+import { allFinished } from "../../toolchain/parallel.ts";
 import { type BisectResult, searchVersions } from "./bisect.ts";
 
 /** The result of one run. `run` is null if it ended without a verdict, which counts as invalid. */
@@ -8,7 +9,7 @@ export interface VersionVerdict {
   readonly reason: string;
 }
 
-/** The judgement of one version. The last of its verdicts decided it. */
+/** The judgement of one version. */
 export interface FailureStep {
   readonly version: string;
   readonly outcome: Summary["verdict"];
@@ -19,6 +20,8 @@ export interface FailureStep {
 interface FailureOptions {
   /** The number of passes that make a version good. One failure makes it bad. */
   readonly runs: number;
+  /** Returns the number of runs that can execute side by side. */
+  readonly slots?: () => number;
   readonly onStep?: (step: FailureStep) => void;
 }
 
@@ -34,14 +37,16 @@ export class InvalidBisection extends Error {}
 export async function bisectFailure(
   versions: readonly string[],
   runVersion: (version: string) => Promise<VersionVerdict>,
-  { runs, onStep }: FailureOptions,
+  { runs, onStep, slots = () => 1 }: FailureOptions,
 ): Promise<BisectResult<FailureStep>> {
   const steps: FailureStep[] = [];
   const judge = async (version: string) => {
     const verdicts: VersionVerdict[] = [];
     let outcome: FailureStep["outcome"] | undefined;
     while (outcome === undefined) {
-      verdicts.push(await runVersion(version));
+      const missing = runs - verdicts.filter(({ verdict }) => verdict === "pass").length;
+      const started = Array.from({ length: Math.min(missing, slots()) }, () => runVersion(version));
+      verdicts.push(...(await allFinished(started)));
       outcome = outcomeOf(verdicts, runs);
     }
     const step = { version, outcome, runs: verdicts.length, verdicts };
@@ -53,7 +58,8 @@ export async function bisectFailure(
   const first = await judge(good);
   if (first === "regression") throw new InvalidBisection(`${good} fails too: choose an earlier version for --good`);
   if (first === "invalid") throw new InvalidBisection(`${good}: too many invalid runs to show that it is good`);
-  return { ...(await searchVersions(versions, judge)), steps };
+  const versionsAtOnce = () => Math.max(1, Math.floor(slots() / runs));
+  return { ...(await searchVersions(versions, judge, versionsAtOnce)), steps };
 }
 
 function outcomeOf(verdicts: readonly VersionVerdict[], runs: number): FailureStep["outcome"] | undefined {

@@ -1,4 +1,5 @@
 import type { Comparison, RunRecord } from "../../schema/results/comparison.ts";
+import { allFinished } from "../../toolchain/parallel.ts";
 import { type CompareOptions, compareRuns } from "./compare.ts";
 import { defaultSignificanceOptions } from "./significance.ts";
 
@@ -62,10 +63,13 @@ export async function bisect(
 /**
  * Uses binary search to find the first version with a regression. The last version is judged first, because there is
  * nothing to find if it passes. A version without a clear outcome is skipped in favor of its nearest neighbor.
+ *
+ * @param atOnce Returns the number of versions to judge side by side. They divide the remaining range evenly.
  */
 export async function searchVersions(
   versions: readonly string[],
   outcomeOf: (version: string) => Promise<Comparison["outcome"]>,
+  atOnce = () => 1,
 ): Promise<Omit<BisectResult, "steps">> {
   const last = await outcomeOf(versions.at(-1) ?? "");
   if (last !== "regression") {
@@ -77,26 +81,35 @@ export async function searchVersions(
   let good = 0;
   let bad = versions.length - 1;
   const unclear = new Set<number>();
-  for (let next = nextVersion(good, bad, unclear); next !== undefined; next = nextVersion(good, bad, unclear)) {
-    const outcome = await outcomeOf(versions[next] ?? "");
-    if (outcome === "regression") {
-      bad = next;
-    } else if (outcome === "pass") {
-      good = next;
-    } else {
-      unclear.add(next);
+  for (;;) {
+    const next = nextVersions(good, bad, unclear, atOnce());
+    if (next.length === 0) break;
+    const judged = await allFinished(
+      next.map(async (index) => [index, await outcomeOf(versions[index] ?? "")] as const),
+    );
+    for (const [index, outcome] of judged) {
+      if (outcome === "regression") {
+        bad = index;
+        break; // The later versions cannot be the first bad one.
+      }
+      if (outcome === "pass") good = index;
+      else unclear.add(index);
     }
   }
   const among = versions.slice(good + 1, bad + 1);
   return { outcome: among.length === 1 ? "found" : "narrowed", among };
 }
 
-/** Returns the index closest to the midpoint of `good` and `bad`, skipping inconclusive versions. */
-function nextVersion(good: number, bad: number, unclear: ReadonlySet<number>): number | undefined {
-  const middle = (good + bad) / 2;
-  return Array.from({ length: bad - good - 1 }, (_, index) => good + 1 + index)
-    .filter((index) => !unclear.has(index))
-    .sort((a, b) => Math.abs(a - middle) - Math.abs(b - middle))[0];
+/** Returns up to `count` ascending indices that divide the range from `good` to `bad` evenly, skipping inconclusive versions. */
+function nextVersions(good: number, bad: number, unclear: ReadonlySet<number>, count: number): number[] {
+  const open = Array.from({ length: bad - good - 1 }, (_, index) => good + 1 + index).filter(
+    (index) => !unclear.has(index),
+  );
+  const nearest = Array.from({ length: count }, (_, part) => {
+    const place = good + ((bad - good) * (part + 1)) / (count + 1);
+    return open.toSorted((a, b) => Math.abs(a - place) - Math.abs(b - place))[0];
+  });
+  return open.filter((index) => nearest.includes(index));
 }
 
 /**

@@ -84,7 +84,7 @@ export function compareRuns(
       ...differenceReasons(
         runs,
         "surroundings",
-        "Run both sides on the same versions to be sure that it does not matter.",
+        "Run both sides under the same conditions to be sure that it does not matter.",
       ),
       ...mixedImageWarnings(baseline, "baseline"),
       ...mixedImageWarnings(candidate, "candidate"),

@@ -96,7 +96,7 @@ function surroundingsOf(environment: Environment | null): Record<string, string>
   if (environment === null) {
     return {};
   }
-  const { kubernetes, nodes, versions, networkPolicyEnforced } = environment;
+  const { kubernetes, nodes, versions, networkPolicyEnforced, networksBeside } = environment;
   const different = (pick: (node: (typeof nodes)[number]) => string): string[] => [...new Set(nodes.map(pick))].sort();
   return flatten({
     kubernetes,
@@ -105,5 +105,6 @@ function surroundingsOf(environment: Environment | null): Record<string, string>
     runtime: different((node) => node.runtime),
     versions,
     networkPolicyEnforced,
+    networksBeside,
   });
 }

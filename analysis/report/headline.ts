@@ -3,7 +3,7 @@ import type { PercentileName } from "../../schema/objectives/metric-names.ts";
 import type { ProjectCommit } from "../../schema/results/environment.ts";
 import type { Summary, Verdict } from "../../schema/results/summary.ts";
 import { disruptionTerm, type ObservedLeaders } from "./fault-text.ts";
-import { finalityText, formatMetric, formatMs, formatRate, formatRatio, hasFinality } from "./format.ts";
+import { finalityText, formatMetric, formatMs, formatRate, formatRatio, hasFinality, plural } from "./format.ts";
 
 /** The label of each verdict, with a symbol for readers who cannot distinguish its color. */
 export const verdictLabels: Readonly<Record<Verdict, { readonly sign: string; readonly word: string }>> = {
@@ -15,8 +15,9 @@ export const verdictLabels: Readonly<Record<Verdict, { readonly sign: string; re
 /** Returns one line with the experiment, system, target, start time and run ID. */
 export function runOriginText({ experiment, system, target, started, run, environment }: Summary): string {
   const when = started === null ? "never started" : `${started.slice(0, 16).replace("T", " ")} UTC`;
+  const beside = environment?.networksBeside ? ` · beside ${plural(environment.networksBeside, "other network")}` : "";
   const commit = environment?.commit === undefined ? "" : ` · commit ${commitText(environment.commit)}`;
-  return `${experiment} · ${system} on ${target} · ${when} · run ${run}${commit}`;
+  return `${experiment} · ${system} on ${target} · ${when} · run ${run}${commit}${beside}`;
 }
 
 /** Abbreviates a commit as `git describe --always --dirty` does. */

@@ -167,13 +167,15 @@ export async function readRun(folder: string): Promise<RunData> {
       return null;
     }
   };
-  const spec = await tryRead(readSpec(folder));
+  const deployedSpec = await tryRead(readSpec(folder));
   const source = await tryRead(readText(folder, "experiment.yaml"));
   const experiment = source === null ? null : await tryRead(readExperiment(source));
   const conductor = await tryRead(readConductor(folder));
   const environment = await tryRead(readDocument(folder, "environment.json", environmentSchema), (isMissing) =>
     isMissing ? warnings : damage,
   );
+  const isCopy = deployedSpec !== null && experiment !== null && deployedSpec.experiment === environment?.deployedAs;
+  const spec = isCopy ? { ...deployedSpec, experiment: experiment.name } : deployedSpec;
   const observed = await tryRead(
     readDocument(folder, "metrics.json", metricsFileSchema, metricsVersion),
     (isMissing) => (isMissing ? [] : warnings), // The file is optional, because the run may not use Prometheus.

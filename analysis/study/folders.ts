@@ -18,10 +18,15 @@ export const studyFolder = (
 /** The relative path from a study folder to the experiment's run folders. */
 export const pathToRuns = "../../../";
 
+/** A search saves its record thousands of times, so each run is validated only once. */
+const validatedRuns = new WeakSet<object>();
+
 /** Writes `study.json` atomically, so that an interrupted study can always be resumed. */
 export async function writeStudy(folder: string, record: StudyRecord): Promise<void> {
   await mkdir(folder, { recursive: true });
-  const json = studyJson(studyRecordSchema.parse(record));
+  studyRecordSchema.parse({ ...record, runs: record.runs.filter((run) => !validatedRuns.has(run)) });
+  for (const run of record.runs) validatedRuns.add(run);
+  const json = studyJson(record);
   await writeAtomically(join(folder, recordFile), `${JSON.stringify(json, null, 1)}\n`);
 }
 

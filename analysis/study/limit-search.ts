@@ -1,4 +1,4 @@
-import type { StudyRun } from "../../schema/study/record.ts";
+import { attemptsIn, type StudyRun } from "../../schema/study/record.ts";
 import type { SearchRange } from "../../schema/study/search-range.ts";
 
 /** The outcome of testing one value of the searched field. */
@@ -50,7 +50,7 @@ const logGridMargin = Math.log(2);
 /** Converts the runs of a search into trials, in order. A single invalid run is ignored. */
 export function trialsOf(runs: readonly StudyRun[], { most }: Pick<SearchRange, "most">): Trial[] {
   const invalid = new Map<string, number>();
-  return runs.flatMap(({ settings, verdict }): Trial[] => {
+  return attemptsIn(runs).flatMap(({ settings, verdict }): Trial[] => {
     const text = settings[most] ?? "";
     const value = Number.parseFloat(text);
     if (verdict !== "invalid") return [{ value, passed: verdict === "pass" }];

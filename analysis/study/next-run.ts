@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { matchesSettings, type Settings, type StudyRun } from "../../schema/study/record.ts";
+import { attemptsIn, matchesSettings, type Settings, type StudyRun } from "../../schema/study/record.ts";
 import type { SearchRange } from "../../schema/study/search-range.ts";
 import { search, trialsOf } from "./limit-search.ts";
 
@@ -12,21 +12,36 @@ export interface StudyPlan<Point extends PlannedCombination> {
   readonly deploysEveryRun?: boolean;
 }
 
+type Attempt = Pick<StudyRun, "settings" | "verdict" | "isDiscounted">;
+
+/** The view of a free slot: the runs that other slots are executing, and the latest run on its own network. */
+interface SlotView {
+  readonly running?: readonly Pick<StudyRun, "settings">[];
+  readonly last?: Attempt | undefined;
+}
+
+/** Counts the runs in progress as valid, so that no other slot starts them again. */
+export const withRunning = (runs: readonly Attempt[], running: SlotView["running"] = []): Attempt[] => [
+  ...runs,
+  ...running.map(({ settings }) => ({ settings, verdict: "pass" as const })),
+];
+
 /**
- * Returns the settings to run next, or undefined if the study is complete. They depend only on the runs so far, so an
- * interrupted study can be resumed.
+ * Returns the settings to run next, or undefined if there are none until a run ends. They depend only on the runs so far, so
+ * an interrupted study can be resumed.
  */
 export function nextSettings<Point extends PlannedCombination>(
   { points, repeat, seed, find }: StudyPlan<Point>,
   runs: readonly StudyRun[],
+  { running = [], last = runs.at(-1) }: SlotView = {},
 ): { readonly point: Point; readonly settings: Settings } | undefined {
   if (find === undefined) {
-    const point = nextPoint(points, runs, { repeat, seed });
+    const point = nextPoint(points, withRunning(runs, running), { repeat, seed }, last);
     return point && { point, settings: point.settings };
   }
-  // Searches run one after another, so that each reuses the deployed network. A limit is assumed not to change over the
-  // hours of a study.
-  for (const point of points) {
+  // Each search has one run at a time, and a slot finishes one search before the next, so that it reuses its network. A limit
+  // is assumed not to change over the hours of a study.
+  for (const point of points.filter(({ settings }) => !running.some(matchesSettings(settings)))) {
     const { next } = search(trialsOf(runs.filter(matchesSettings(point.settings)), find), find);
     if (next !== undefined) return { point, settings: { ...point.settings, [find.most]: find.text(next) } };
   }
@@ -105,8 +120,8 @@ export const maxInvalidRuns = 3;
 const isValid = ({ verdict }: Pick<StudyRun, "verdict">): boolean => verdict !== "invalid";
 
 /** Returns the number of valid runs that a combination still needs, or 0 if it was abandoned. */
-export function runsLeft(settings: Settings, runs: readonly StudyRun[], repeat: number): number {
-  const own = runs.filter(matchesSettings(settings));
+export function runsLeft(settings: Settings, runs: readonly Attempt[], repeat: number): number {
+  const own = attemptsIn(runs).filter(matchesSettings(settings));
   const valid = own.filter(isValid).length;
   return own.length - valid >= maxInvalidRuns ? 0 : Math.max(0, repeat - valid);
 }
@@ -118,17 +133,18 @@ export function runsLeft(settings: Settings, runs: readonly StudyRun[], repeat: 
  * once per round.
  *
  * @param runs The runs so far. There is no other state, so an interrupted study resumes in the same order.
+ * @param last The run whose network is deployed
  */
 export function nextPoint<Point extends PlannedCombination>(
   points: readonly Point[],
-  runs: readonly StudyRun[],
+  runs: readonly Attempt[],
   { repeat, seed }: { readonly repeat: number; readonly seed: number },
+  last = runs.at(-1),
 ): Point | undefined {
   const left = new Map(points.map((point) => [point, runsLeft(point.settings, runs, repeat)]));
   const most = Math.max(0, ...left.values());
   if (most === 0) return undefined;
   const round = repeat - most;
-  const last = runs.at(-1);
   const deployed = points.find(({ settings }) => last !== undefined && matchesSettings(settings)(last))?.deployment;
   const order = (point: Point): string =>
     [

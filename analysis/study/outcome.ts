@@ -17,6 +17,7 @@ import type { TerminalRenderOptions } from "../report/terminal.ts";
 import { type LimitSearchResult, limitConfidence, search, trialsOf } from "./limit-search.ts";
 import { reportCardHeadline, reportCardOutcome } from "./report-card.ts";
 import { reportCardText } from "./report-card-formats.ts";
+import { sharedClusterNotes } from "./shared-cluster.ts";
 
 /**
  * The verdict of a study. `inconclusive` means that a limit search ended without a result, or that runs are missing.
@@ -100,10 +101,14 @@ function searchOutcome({ found = [], runs }: StudyRecord): StudyOutcome {
   return runs.some(({ seen }) => survived(seen)) ? "pass" : "invalid";
 }
 
-/** Summarizes the result of a study in one sentence. */
+/** Summarizes the result of a study in a few sentences. */
 export function studyHeadline(record: StudyRecord): string {
   if (record.found !== undefined) return faultSearchHeadline(record);
   if (record.scenarios !== undefined) return reportCardHeadline(record);
+  return [measurementHeadline(record), ...sharedClusterNotes(record)].join(" ");
+}
+
+function measurementHeadline(record: StudyRecord): string {
   const groups = groupsOf(record);
   const count = (wanted: StudyRun["verdict"]): number => record.runs.filter(({ verdict }) => verdict === wanted).length;
   const invalid = count("invalid") === 0 ? "" : `, ${count("invalid")} invalid`;

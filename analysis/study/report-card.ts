@@ -1,4 +1,5 @@
 /** The result of a study with scenarios: one verdict for each scenario. */
+
 import type { Verdict } from "../../schema/results/summary.ts";
 import type { StudyRecord, StudyRun } from "../../schema/study/record.ts";
 import { timingIn } from "../../schema/study/scenarios.ts";
@@ -7,6 +8,7 @@ import { formatNames, formatTenths, plural, upperFirst } from "../report/format.
 import type { StatusBadge } from "../report/html/markup.ts";
 import { runsLeft } from "./next-run.ts";
 import { hasBrokenBaseline, restartMsOf, runsOfScenario } from "./scenario-runs.ts";
+import { sharedClusterNotes } from "./shared-cluster.ts";
 
 export type ScenarioState = Verdict | "skipped" | "not run";
 
@@ -37,8 +39,7 @@ export function reportCardRows(record: StudyRecord): ReportCardRow[] {
         : "The command stopped before this scenario was complete; run the same command to continue.";
       return { ...row, state: "not run", result };
     }
-    const run =
-      failed ?? (passed.length >= repeat ? passed.at(-1) : own.findLast(({ verdict }) => verdict === "invalid"));
+    const run = failed ?? passed[repeat - 1] ?? own.findLast(({ verdict }) => verdict === "invalid");
     if (run === undefined) throw new Error(`the scenario ${name} is complete, but has no run`);
     return { ...row, state: run.verdict, result: resultText(run, own), run };
   });
@@ -51,11 +52,12 @@ function resultText(run: StudyRun, all: readonly StudyRun[]): string {
   const notes = run.verdict === "invalid" ? [] : (run.details?.notes ?? []);
   const restartMs = Math.max(0, ...(run.seen?.faults.map(restartMsOf) ?? []));
   const verdicts = all.map(({ verdict }) => verdict);
+  const allPassed = verdicts.every((verdict) => verdict === "pass");
   return [
     upperFirst((run.conclusion ?? "").replace(/^the run failed because /, "")),
     ...notes.map((note) => `${upperFirst(note)}.`),
     ...(restartMs >= shortestReportedRestartMs ? [`The restart took ${formatTenths(restartMs)}.`] : []),
-    ...(all.length > 1 ? [`Runs: ${verdicts.join(", ")}.`] : []),
+    ...(all.length > 1 ? [allPassed ? `All ${all.length} runs passed.` : `Runs: ${verdicts.join(", ")}.`] : []),
   ].join(" ");
 }
 
@@ -88,6 +90,7 @@ export function reportCardNotes(record: StudyRecord): string[] {
       ? ["A fault lasts until its links are restored or its members are ready again."]
       : []),
     ...(scale > 1 ? [`The times of the standard scenarios were multiplied by ${scale}.`] : []),
+    ...sharedClusterNotes(record),
   ];
 }
 

@@ -76,17 +76,20 @@ export function classifyNetwork(
  * Finds the networks on a cluster that have expired or that no stack tracks anymore.
  *
  * @param recordsOf Looks up the Pulumi backend's records of namespaces by UID
+ * @param abandoned The networks that an ended command should have destroyed. Their volumes hold none of the user's data.
  */
 export async function findLeftovers(
   config: KubeConfig,
   deletesVolumes: boolean,
   recordsOf: (uids: readonly string[]) => Promise<ReadonlyMap<string, StackRecord>>,
+  abandoned: readonly string[] = [],
 ): Promise<Leftover[]> {
   const core = coreApi(config);
   const { items } = await withClusterErrors(config, () => core.listNamespace());
   const ours = items.filter((item) => item.metadata?.deletionTimestamp === undefined && isNetworkNamespace(item));
   const records = await recordsOf(ours.flatMap(({ metadata }) => metadata?.uid ?? []));
   const networks = Map.groupBy(ours, ({ metadata }) => metadata?.labels?.[instanceLabel] ?? "");
+  for (const experiment of abandoned) networks.set(experiment, networks.get(experiment) ?? []);
   const found: Leftover[] = [];
   for (const [experiment, namespaces] of networks) {
     const inside = await withClusterErrors(config, () => inspectNamespaces(config, namespaces));
@@ -95,7 +98,9 @@ export async function findLeftovers(
       records: namespaces.map(({ metadata }) => records.get(metadata?.uid ?? "")),
       ...inside,
     };
-    const judged = classifyNetwork(facts, deletesVolumes, new Date());
+    const judged = abandoned.includes(experiment)
+      ? { why: "the command that deployed it for its runs has ended" }
+      : classifyNetwork(facts, deletesVolumes, new Date());
     if (judged !== undefined) found.push({ experiment, namespaces, volumes: inside.volumes, ...judged });
   }
   return found;

@@ -1,7 +1,7 @@
 import { readFile } from "node:fs/promises";
 import { resolve } from "node:path";
 import { Option } from "commander";
-import { type BisectResult, type BisectStep, bisect } from "../../analysis/compare/bisect.ts";
+import { type BisectOptions, type BisectResult, type BisectStep, bisect } from "../../analysis/compare/bisect.ts";
 import {
   bisectFailure,
   type FailureStep,
@@ -16,8 +16,10 @@ import { fileInputError, RunFailure } from "../../schema/errors.ts";
 import { exitCodes } from "../../schema/exit-codes.ts";
 import { visibleText } from "../../schema/logs/line-matcher.ts";
 import type { RunRecord } from "../../schema/results/comparison.ts";
+import { allFinished } from "../../toolchain/parallel.ts";
 import { readExperiment } from "../read-experiment.ts";
-import { openVersionRuns, type VersionOptions, type VersionRuns } from "../studies/version-runs.ts";
+import { parallelOption } from "../slots/parallel-option.ts";
+import { type VersionOptions, type VersionRuns, withVersionRuns } from "../studies/version-runs.ts";
 import { parseListOption, parsePositiveInteger } from "../terminal/options.ts";
 import { openSession, type Session, setOption, targetCommand } from "../terminal/session.ts";
 
@@ -68,39 +70,48 @@ export const command = targetCommand()
     parseListOption,
   )
   .option("-o, --results <folder>", "results folder", "results")
+  .addOption(parallelOption("1"))
   .option("--destroy", "also destroy the network of the last version")
   .action(async (file: string, options: BisectCommandOptions) => {
     const session = openSession(options);
     const versions = await versionsOf(options);
     const thresholds = (options.threshold ?? []).map(parseThreshold);
     const loaded = await readExperiment([file], session, { ...(options.set && { set: options.set }) });
-    const stack = await openVersionRuns(loaded, versions, options, session);
-    const runs = options.runs ?? (options.fails === true ? 1 : 6);
-    try {
-      const result =
-        options.fails === true
-          ? await bisectFailure(versions, (version) => verdictOf(version, stack, session), {
-              runs,
-              onStep: (step) => session.console.info(failureStepText(step)),
-            })
-          : await bisect(versions, (version, count) => runVersion(version, count, stack, session), {
-              runs,
-              maxRuns: Math.max(runs, options.mostRuns ?? options.maxRuns),
-              thresholds,
-              ...(options.metric === undefined ? {} : { metrics: options.metric }),
-              onStep: (step) => session.console.info(stepText(step)),
-            });
-      session.console.result((options.fails === true ? failureText : regressionText)(result, options), result);
-      process.exitCode = bisectExitCodes[result.outcome];
-    } catch (error) {
-      if (!(error instanceof InvalidBisection)) throw error;
-      session.console.result(error.message, { outcome: "invalid", reason: error.message });
-      process.exitCode = exitCodes.invalid;
-    } finally {
-      await stack.finish();
-      session.console.settle();
-    }
+    await withVersionRuns({ base: loaded, versions, options }, session, (stack) =>
+      bisectAndPrint(versions, { ...options, thresholds }, stack, session),
+    );
   });
+
+async function bisectAndPrint(
+  versions: readonly string[],
+  options: BisectCommandOptions & Required<Pick<BisectOptions, "thresholds">>,
+  stack: VersionRuns,
+  session: Session,
+): Promise<void> {
+  const runs = options.runs ?? (options.fails === true ? 1 : 6);
+  try {
+    const result =
+      options.fails === true
+        ? await bisectFailure(versions, (version) => verdictOf(version, stack, session), {
+            runs,
+            slots: stack.slots,
+            onStep: (step) => session.console.info(failureStepText(step)),
+          })
+        : await bisect(versions, (version, count) => runVersion(version, count, stack, session), {
+            runs,
+            maxRuns: Math.max(runs, options.mostRuns ?? options.maxRuns),
+            thresholds: options.thresholds,
+            ...(options.metric === undefined ? {} : { metrics: options.metric }),
+            onStep: (step) => session.console.info(stepText(step)),
+          });
+    session.console.result((options.fails === true ? failureText : regressionText)(result, options), result);
+    process.exitCode = bisectExitCodes[result.outcome];
+  } catch (error) {
+    if (!(error instanceof InvalidBisection)) throw error;
+    session.console.result(error.message, { outcome: "invalid", reason: error.message });
+    process.exitCode = exitCodes.invalid;
+  }
+}
 
 /** Runs a version once. A version that does not start may have another defect, so it counts as invalid. */
 async function verdictOf(version: string, stack: VersionRuns, { console, signals }: Session): Promise<VersionVerdict> {
@@ -127,8 +138,8 @@ async function runVersion(
 ): Promise<RunRecord[]> {
   const runs: RunRecord[] = [];
   const invalid: string[] = [];
-  while (runs.length < count) {
-    console.info(`${version}: run ${runs.length + 1} of ${count}`);
+  const runOnce = async (number: number): Promise<void> => {
+    console.info(`${version}: run ${number} of ${count}`);
     const { folder, summary } = await stack.run(version);
     const { record, against } = await readRunRecord(folder);
     if (against.length === 0) {
@@ -138,6 +149,10 @@ async function runVersion(
       invalid.push(`${summary.run} (${against.join(", ")})`);
       console.warn(`run ${summary.run} is invalid: ${against.join(", ")}`);
     }
+  };
+  while (runs.length < count) {
+    const length = Math.min(count - runs.length, stack.slots());
+    await allFinished(Array.from({ length }, (_, index) => runOnce(runs.length + index + 1)));
     if (invalid.length >= count) {
       throw new InvalidBisection(`${version}: too many invalid runs to compare: ${invalid.join(", ")}`);
     }

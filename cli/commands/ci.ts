@@ -23,6 +23,7 @@ import { stackName, withStoredOptions } from "../pulumi/find-stack.ts";
 import { projectFolder } from "../pulumi/project.ts";
 import { ExperimentStack } from "../pulumi/stack.ts";
 import { fileConfig } from "../pulumi/stack-file.ts";
+import { parallelOption } from "../slots/parallel-option.ts";
 import { chooseTarget, preparePulumi, targetName } from "../stages/prepare/target.ts";
 import { allowOption, metricOption, thresholdOption } from "../terminal/comparison-options.ts";
 import { parsePositiveInteger } from "../terminal/options.ts";
@@ -63,6 +64,7 @@ const run = targetCommand("run")
     parsePositiveInteger,
   )
   .option("-b, --base <ref>", "read the baselines from this branch, tag or commit instead of the working tree")
+  .addOption(parallelOption("auto for report cards and fault searches, otherwise 1"))
   .option("--baselines <folder>", "baselines folder", "baselines")
   .option(...thresholdOption)
   .option(...metricOption)

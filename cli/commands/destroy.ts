@@ -13,7 +13,7 @@ export const command = deployedCommand()
     const session = openSession(options);
     const stack = await findStack(argument, options, session);
     await stack.destroy(session.signals);
-    await stack.configure({ run: undefined, expires: undefined });
+    await stack.configure({ run: undefined, expires: undefined, slotOf: undefined });
     if (options.remove === true) {
       await stack.remove();
     }

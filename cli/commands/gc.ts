@@ -2,7 +2,14 @@ import { kubeConfigOf } from "../../targets/kube-client.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
 import { backendUrl } from "../../toolchain/pulumi.ts";
 import { deleteLeftover, findLeftovers, type Leftover } from "../cluster/leftovers.ts";
+import { findExperiment, stackName } from "../pulumi/find-stack.ts";
 import { stackRecords } from "../pulumi/known-namespaces.ts";
+import {
+  abandonedStacks,
+  destroyTemporaryStack,
+  type TemporaryStack,
+  withSlotLocks,
+} from "../slots/temporary-stacks.ts";
 import { chooseTarget } from "../stages/prepare/target.ts";
 import { confirm } from "../terminal/confirm.ts";
 import { type CommonOptions, openSession, type Session, targetCommand } from "../terminal/session.ts";
@@ -29,7 +36,9 @@ export const command = targetCommand()
     }
     const config = kubeConfigOf(connection);
     const backend = backendUrl(OrreryHome.fromEnvironment());
-    const found = await findLeftovers(config, options.volumes === true, (uids) => stackRecords(backend, uids));
+    const abandoned = await abandonedNetworks(options);
+    const recordsOf = (uids: readonly string[]) => stackRecords(backend, uids);
+    const found = await findLeftovers(config, options.volumes === true, recordsOf, [...abandoned.keys()]);
     const deletable = found.filter(({ stays }) => stays === undefined);
     for (const leftover of found) console.info(formatLeftover(leftover));
     const shouldDelete =
@@ -37,7 +46,9 @@ export const command = targetCommand()
     const deleted = shouldDelete ? deletable : [];
     for (const leftover of deleted) {
       console.live(`deleting ${leftover.experiment}`);
-      await deleteLeftover(config, leftover, signals.command);
+      const stack = abandoned.get(leftover.experiment);
+      if (stack === undefined) await deleteLeftover(config, leftover, signals.command);
+      else await withSlotLocks([stack.slotOf], () => destroyTemporaryStack(stack, session));
     }
     console.settle();
     const names = deleted.map(({ experiment }) => experiment);
@@ -49,6 +60,16 @@ export const command = targetCommand()
     }));
     console.result(text, { found: shown, deleted: names });
   });
+
+/** Returns the stacks on the chosen cluster that an interrupted command has left behind, by the name of their network. */
+async function abandonedNetworks(options: CommonOptions): Promise<Map<string, TemporaryStack>> {
+  const networks = new Map<string, TemporaryStack>();
+  for (const stack of await abandonedStacks()) {
+    const { name } = await findExperiment(stack.name, options);
+    if (stackName(name, options) === stack.name) networks.set(name, stack);
+  }
+  return networks;
+}
 
 const formatLeftover = ({ experiment, why, volumes, stays }: Leftover): string =>
   `${experiment}: ${why}; volumes: ${volumes}. ${stays === undefined ? "It can be deleted." : `It is kept: ${stays}.`}`;

@@ -5,6 +5,7 @@ import type { LoadedExperiment } from "../../schema/load.ts";
 import { type JournalLine, journalVersion } from "../../schema/results/journal.ts";
 import type { RunStatus } from "../../schema/run/conductor-api.ts";
 import type { RunSpec } from "../../schema/run/spec.ts";
+import { resultsName } from "../slots/slot-names.ts";
 import type { Console } from "../terminal/console.ts";
 import { markUncollected } from "./uncollected.ts";
 
@@ -37,7 +38,7 @@ export async function openJournal(
   console: Console,
 ): Promise<RunJournal> {
   await markUncollected(results, loaded, run);
-  const file = createWriteStream(journalPath(results, loaded.experiment.name, run), { flags: "a" });
+  const file = createWriteStream(journalPath(results, resultsName(loaded), run), { flags: "a" });
   file.on("error", ({ message }) => console.warn(`\`orrery ui\` cannot show the progress of run ${run}: ${message}`));
   const write = (entry: object) => {
     if (file.writable) file.write(`${JSON.stringify({ atMs: Date.now(), ...entry })}\n`);

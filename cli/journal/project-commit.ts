@@ -1,4 +1,5 @@
 /** Records the project's Git commit when a run starts, because the working tree may change before the run is collected. */
+
 import { readFile, realpath } from "node:fs/promises";
 import { dirname, join, resolve, sep } from "node:path";
 import { uncollectedSuffix } from "../../analysis/results/run-folders.ts";
@@ -10,6 +11,7 @@ import { exec, run } from "../../toolchain/exec.ts";
 import { ifMissing } from "../../toolchain/files.ts";
 import { isInstalled } from "../../toolchain/source-root.ts";
 import { projectFolder } from "../pulumi/project.ts";
+import { resultsName } from "../slots/slot-names.ts";
 import type { Console } from "../terminal/console.ts";
 
 interface StartedRun {
@@ -19,7 +21,7 @@ interface StartedRun {
 }
 
 const commitPath = ({ results, loaded, run }: StartedRun): string =>
-  join(results, loaded.experiment.name, `${run}${uncollectedSuffix}`, "commit.json");
+  join(results, resultsName(loaded), `${run}${uncollectedSuffix}`, "commit.json");
 
 /** Saves the commit of the repository that contains the experiment file. The run does not depend on it. */
 export async function saveProjectCommit(started: StartedRun, console: Pick<Console, "warn">): Promise<void> {

@@ -1,11 +1,13 @@
 import { existsSync } from "node:fs";
-import { mkdir, rm, rmdir } from "node:fs/promises";
+import { mkdir, readFile, rm, rmdir } from "node:fs/promises";
 import { dirname, join, relative } from "node:path";
 import { uncollectedRuns, uncollectedSuffix } from "../../analysis/results/run-folders.ts";
 import { writeAtomically } from "../../analysis/write-atomically.ts";
 import { fileInputError } from "../../schema/errors.ts";
 import { type LoadedExperiment, loadExperiment } from "../../schema/load.ts";
 import { fileError } from "../../toolchain/file-errors.ts";
+import { ifMissing } from "../../toolchain/files.ts";
+import { inSlot, resultsName } from "../slots/slot-names.ts";
 
 /**
  * Returns the path of the saved experiment of a run in progress. `orrery collect` needs only this file and the
@@ -14,20 +16,20 @@ import { fileError } from "../../toolchain/file-errors.ts";
 const markerPath = (results: string, experiment: string, run: string): string =>
   join(results, experiment, `${run}${uncollectedSuffix}`, "experiment.yaml");
 
+/** Returns the path of the file with the number of the run's slot. The first slot has none. */
+const slotPath = (marker: string): string => join(dirname(marker), "slot");
+
 /**
  * Marks a run as started by saving its experiment, so that it can be collected even if the command is killed.
  *
  * @throws EnvironmentError if the file cannot be written
  */
-export async function markUncollected(
-  results: string,
-  { experiment, source }: LoadedExperiment,
-  run: string,
-): Promise<void> {
-  const marker = markerPath(results, experiment.name, run);
+export async function markUncollected(results: string, loaded: LoadedExperiment, run: string): Promise<void> {
+  const marker = markerPath(results, resultsName(loaded), run);
   try {
     await mkdir(dirname(marker), { recursive: true });
-    await writeAtomically(marker, source);
+    if (loaded.slot !== undefined) await writeAtomically(slotPath(marker), String(loaded.slot.number));
+    await writeAtomically(marker, loaded.source);
   } catch (error) {
     throw fileError(error) ?? error;
   }
@@ -35,13 +37,13 @@ export async function markUncollected(
 
 export async function unmarkUncollected(
   results: string,
-  { experiment }: Pick<LoadedExperiment, "experiment">,
+  loaded: Pick<LoadedExperiment, "experiment" | "slot">,
   run: string,
 ): Promise<void> {
   // The journal creates its file asynchronously, so the folder can gain an entry during the removal.
-  await rm(dirname(markerPath(results, experiment.name, run)), { recursive: true, force: true, maxRetries: 3 });
+  await rm(dirname(markerPath(results, resultsName(loaded), run)), { recursive: true, force: true, maxRetries: 3 });
   // The removal fails, as intended, if the folder contains other runs.
-  await rmdir(join(results, experiment.name)).catch(() => undefined);
+  await rmdir(join(results, resultsName(loaded))).catch(() => undefined);
 }
 
 /**
@@ -67,5 +69,6 @@ export async function findUncollected(
     const fix = `Restore the experiment file as it was when the run started: cp <file> ${relative(process.cwd(), marker)}`;
     throw fileInputError(marker, "the experiment of this run is missing.", fix);
   }
-  return { loaded: await loadExperiment(marker), run };
+  const slot = Number(await ifMissing(readFile(slotPath(marker), "utf8"), 1));
+  return { loaded: inSlot(await loadExperiment(marker), slot), run };
 }

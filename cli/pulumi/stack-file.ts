@@ -1,4 +1,4 @@
-import { mkdir, readFile } from "node:fs/promises";
+import { mkdir, readdir, readFile } from "node:fs/promises";
 import { dirname, join, relative, resolve } from "node:path";
 import { parseDocument } from "yaml";
 import { z } from "zod";
@@ -48,6 +48,8 @@ const settingsSchema = z.object({
   options: pairsSchema,
   /** The ID of the run in progress. */
   run: z.string().optional(),
+  /** Marks a stack that a command must destroy. See cli/slots/temporary-stacks.ts. */
+  slotOf: z.string().optional(),
   /** The encrypted root secret. Absent if the stack was deployed from another checkout. */
   rootSecret: z.unknown().optional(),
 });
@@ -65,6 +67,14 @@ export async function storedSettings(name: string): Promise<z.output<typeof sett
   } catch (error) {
     throw fileInputError(stackFile(name), `not a valid stack configuration: ${messageOf(error)}`, "Correct the file.");
   }
+}
+
+/** Returns the names of the project's stacks whose files have a setting. It parses none, so a damaged file does no harm. */
+export async function configuredStacks(setting: string): Promise<string[]> {
+  const files = await ifMissing(readdir(join(projectFolder, "stacks")), []);
+  const names = files.flatMap((file) => /^Pulumi\.(.+)\.yaml$/.exec(file)?.[1] ?? []);
+  const texts = await Promise.all(names.map(readStackFile));
+  return names.filter((_, index) => texts[index]?.includes(`orrery:${setting}:`));
 }
 
 /** Edits a stack's configuration file directly, because `pulumi config set` takes half a second. */

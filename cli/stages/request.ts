@@ -5,6 +5,7 @@ import type { Summary } from "../../schema/results/summary.ts";
 import type { ClusterRetryOptions } from "../cluster/retry.ts";
 import type { RunJournal } from "../journal/journal.ts";
 import type { ExperimentStack } from "../pulumi/stack.ts";
+import { resultsName } from "../slots/slot-names.ts";
 import type { Session } from "../terminal/session.ts";
 import type { PreparedTarget } from "./prepare/target.ts";
 
@@ -26,11 +27,25 @@ export interface RunRequest extends Session, Omit<ReadyStack, "wasDeployed"> {
   readonly journal?: RunJournal;
   /** Returns true if the network is certain to be destroyed after a run with this result, so that diagnostics may harm it. */
   readonly isDestroyedAfter?: (summary: Summary) => boolean;
+  /** Returns the highest number of other networks that the command has had during the run. */
+  readonly networksBeside?: () => number;
 }
 
 /** A run id that sorts by time: `20261121-101500`, UTC. */
 export function newRunId(now: Date): string {
   return now.toISOString().slice(0, 19).replaceAll(/[-:]/g, "").replace("T", "-");
+}
+
+/** Returns a source of unique run IDs. If several runs start in one second, the later ones get the following seconds. */
+export function runIdSequence(taken: readonly string[] = []): (now: Date) => string {
+  const used = new Set(taken);
+  return (now) => {
+    let atMs = now.getTime();
+    while (used.has(newRunId(new Date(atMs)))) atMs += 1_000;
+    const id = newRunId(new Date(atMs));
+    used.add(id);
+    return id;
+  };
 }
 
 /** Returns the retry options for requests after the load, so that one failed request does not lose the results. */
@@ -41,7 +56,7 @@ export const retryOptions = ({ signals, console }: RunRequest): ClusterRetryOpti
 
 /** Prints how to recover the results after the command has failed. */
 export function warnWhereResultsAre({ results, loaded, run, console }: RunRequest): void {
-  const id = `${loaded.experiment.name}/${run}`;
+  const id = `${resultsName(loaded)}/${run}`;
   const folder = relative(process.cwd(), results);
   const argument = folder === "results" ? id : `${id} --results ${folder}`;
   console.warn(

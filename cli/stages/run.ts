@@ -40,6 +40,8 @@ import { newRunId, type ReadyStack, type RunRequest, retryOptions, warnWhereResu
 interface SetUpOptions extends DeploymentOptions {
   /** Destroys the deployed network and its data once all checks have passed. */
   readonly fresh?: boolean;
+  /** Keeps the mark of a temporary stack. Without it, the network belongs to the user from now on. */
+  readonly slotOf?: string | undefined;
 }
 
 export interface RunOnceOptions extends SetUpOptions {
@@ -136,7 +138,7 @@ export async function setUp(loaded: LoadedExperiment, given: SetUpOptions, sessi
   }
   await requireSupportedChange(stack, loaded.experiment);
 
-  await stack.configure({ ...(await programConfig(loaded)), ...target.config });
+  await stack.configure({ ...(await programConfig(loaded)), ...target.config, slotOf: given.slotOf });
   const wasDeployed = (await stack.presence(target.connection)) === "deployed" && !(await stack.isLeftOver());
   return { stack, target, wasDeployed };
 }

@@ -11,13 +11,14 @@ import {
 } from "../../analysis/fault-search/schedule.ts";
 import { FaultSearch } from "../../analysis/fault-search/search.ts";
 import { writeAtomically } from "../../analysis/write-atomically.ts";
-import { RunFailure } from "../../schema/errors.ts";
 import { violationName } from "../../schema/results/violation-names.ts";
 import type { LoadedStudy } from "../../schema/study/load.ts";
-import type { Found, StudyRecord, StudyRun } from "../../schema/study/record.ts";
+import type { Found, RunMarks, StudyRecord, StudyRun } from "../../schema/study/record.ts";
 import { formatSeconds } from "../terminal/console.ts";
-import { RecordedRuns, type SearchMarks, type StudyDependencies } from "./recorded-runs.ts";
+import type { StudyDependencies } from "./recorded-runs.ts";
+import type { RunSource } from "./run-source.ts";
 import { baseExperimentOf, type FaultStudy, searchPlanOf } from "./search-plan.ts";
+import { executeStudy } from "./study-loop.ts";
 
 export const isFaultStudy = (study: LoadedStudy): study is FaultStudy => study.break !== undefined;
 
@@ -34,7 +35,7 @@ const toSearchRun = ({ run, seen, tookMs }: StudyRun) => ({
   seen: seen ?? { conclusive: false, broken: [], faults: [] },
 });
 
-const marksOf = ({ isControl, upgrade, alone }: Variant = {}): SearchMarks => ({
+const marksOf = ({ isControl, upgrade, alone }: Variant = {}): RunMarks => ({
   ...(isControl && { isControl }),
   ...(upgrade && alone === undefined && { upgradeVariations: Object.keys(upgrade) }),
 });
@@ -46,10 +47,6 @@ interface SearchDependencies extends StudyDependencies {
   readonly folder: string;
   /** The path of the study file, as the user specified it. */
   readonly file: string;
-  /** The time budget for this command, in milliseconds. */
-  readonly budgetMs?: number | undefined;
-  /** Aborts when the user interrupts the command. */
-  readonly signal?: AbortSignal;
 }
 
 /**
@@ -61,47 +58,32 @@ interface SearchDependencies extends StudyDependencies {
 export async function runSearch(
   study: FaultStudy,
   initialRecord: StudyRecord,
-  { folder, file, budgetMs = Number.POSITIVE_INFINITY, signal, ...dependencies }: SearchDependencies,
+  { folder, file, ...dependencies }: SearchDependencies,
 ): Promise<StudyRecord> {
-  const endMs = performance.now() + budgetMs;
-  const runs = new RecordedRuns(study, initialRecord, dependencies);
-  const search = restoreSearch(study, runs.record);
+  const search = restoreSearch(study, initialRecord);
   const frame = baseExperimentOf(study);
-  /** Adds the latest run of the record to the search, and writes the findings. */
-  const accept = async (run: StudyRun): Promise<void> => {
-    search.add(toSearchRun(run));
-    const found: Found[] = [];
-    for (const finding of search.findings.values()) {
-      // A user's checker may report a kind with the name of a renamed one. That kind keeps its file.
-      const name = search.findings.has(violationName(finding.what)) ? finding.what : violationName(finding.what);
-      found.push(await writeFinding(finding, study, frame, { folder, name, file }));
-    }
-    await runs.update({ found, ...(frame.upgrade && { upgradeVariations: [...frame.upgrade.variations] }) });
+  const source: RunSource = {
+    repeatsAfterError: true,
+    next({ number }, { running }) {
+      const { next, needsNewNetwork } = search;
+      if (next === undefined || number > 1 || running.length > 0) return undefined;
+      const settings = scheduleSettings(next, frame);
+      return { settings, label: describeSchedule(next), loadMs: next.measureMs, needsNewNetwork, marks: marksOf(next) };
+    },
+    async ended(_, run) {
+      if (run === undefined) return {};
+      search.add(toSearchRun(run));
+      const found: Found[] = [];
+      for (const finding of search.findings.values()) {
+        // A user's checker may report a kind with the name of a renamed one. That kind keeps its file.
+        const name = search.findings.has(violationName(finding.what)) ? finding.what : violationName(finding.what);
+        found.push(await writeFinding(finding, study, frame, { folder, name, file }));
+      }
+      return { found, ...(frame.upgrade && { upgradeVariations: [...frame.upgrade.variations] }) };
+    },
+    outlook: () => `${formatSeconds(Math.max(0, study.break.for - search.pastRuns.spentMs) / 1000)} left`,
   };
-  const recovered = await runs.recover(marksOf(search.next));
-  if (recovered !== undefined) await accept(recovered);
-  let hasPreviousRunFailed = false;
-  for (let next = search.next; next !== undefined && !runs.isStopped; next = search.next) {
-    if (performance.now() + next.measureMs + search.pastRuns.overheadMs > endMs) {
-      dependencies.console.info("the time budget is used up; run the same command to continue");
-      break;
-    }
-    const leftMs = Math.max(0, study.break.for - search.pastRuns.spentMs);
-    const text = `${formatSeconds(leftMs / 1000)} left: ${describeSchedule(next)}`;
-    const needsNewNetwork: boolean = hasPreviousRunFailed || search.needsNewNetwork;
-    const run: StudyRun | undefined = await runs
-      .execute(scheduleSettings(next, frame), text, needsNewNetwork, marksOf(next))
-      .catch((error: unknown) => {
-        if (!(error instanceof RunFailure) || signal?.aborted || hasPreviousRunFailed) throw error;
-        dependencies.console.warn(
-          `the run ended without a verdict, and is repeated on a new network: ${error.message}`,
-        );
-        return undefined;
-      });
-    hasPreviousRunFailed = run === undefined;
-    if (run !== undefined) await accept(run);
-  }
-  return runs.record;
+  return await executeStudy(study, initialRecord, source, dependencies);
 }
 
 async function writeFinding(

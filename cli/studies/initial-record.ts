@@ -1,6 +1,6 @@
 import { findStudy, readStudy } from "../../analysis/study/folders.ts";
 import type { LoadedStudy } from "../../schema/study/load.ts";
-import type { StudyRecord } from "../../schema/study/record.ts";
+import { type StudyRecord, startedRunsOf } from "../../schema/study/record.ts";
 import { stackName } from "../pulumi/find-stack.ts";
 import { storedSettings } from "../pulumi/stack-file.ts";
 import type { Console } from "../terminal/console.ts";
@@ -48,6 +48,7 @@ async function programChange(
 }
 
 /** Every command that deploys or destroys a stack resets its run, so a match shows that the user has not reused the stack. */
-async function holdsInterruptedRun({ experiment, current }: StudyRecord, options: ResultsOptions): Promise<boolean> {
-  return current !== null && (await storedSettings(stackName(experiment, options))).run === current.run;
+async function holdsInterruptedRun(record: StudyRecord, options: ResultsOptions): Promise<boolean> {
+  const { run } = await storedSettings(stackName(record.experiment, options));
+  return startedRunsOf(record).some((started) => started.run === run);
 }

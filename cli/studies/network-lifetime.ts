@@ -1,11 +1,13 @@
 /** Decides when a study keeps or destroys a network that it deployed. */
+
 import { isValidApartFromFaults, violationFindings } from "../../analysis/fault-search/run-findings.ts";
 import { runsLeft } from "../../analysis/study/next-run.ts";
 import type { Summary } from "../../schema/results/summary.ts";
 import { hasTwins, type LoadedStudy, needsOwnNetwork } from "../../schema/study/load.ts";
 import type { StudyRun } from "../../schema/study/record.ts";
+import type { ParallelOptions } from "../slots/parallel-option.ts";
 
-export interface LifetimeOptions {
+export interface LifetimeOptions extends ParallelOptions {
   readonly budget?: number;
   readonly destroy?: boolean;
   /** Stops at the first failed run and keeps its network. */
@@ -39,7 +41,8 @@ export function isDestroyedAfter(
   const hasViolation = violationFindings(summary).length > 0;
   if (study.break !== undefined) return hasViolation || verdict === "fail" || !isValidApartFromFaults(summary);
   if (hasTwins(study) || (hasViolation && options.destroy === true)) return true;
-  // The remaining cases depend on whether another run follows.
+  // The remaining cases depend on whether another run follows in the same slot.
+  if ((options.parallel ?? 1) !== 1) return false;
   if (study.find !== undefined || options.budget !== undefined || verdict === "invalid") return false;
   const left = study.points.reduce((sum, { settings }) => sum + runsLeft(settings, earlier, study.repeat), 0);
   return left > 1 ? hasViolation : options.destroy === true;

@@ -2,22 +2,27 @@ import { inconclusiveText } from "../../analysis/fault-search/text.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
 import { violationName } from "../../schema/results/violation-names.ts";
 import { survived } from "../../schema/study/fault-search.ts";
-import type { LoadedStudy } from "../../schema/study/load.ts";
-import { failuresOf, type Settings, type StudyRecord, type StudyRun, settingsText } from "../../schema/study/record.ts";
-import { newRunId } from "../stages/request.ts";
+import {
+  failuresOf,
+  type Settings,
+  type StartedRun,
+  type StudyRecord,
+  type StudyRun,
+  startedRunsOf,
+} from "../../schema/study/record.ts";
+import type { SlotPool } from "../slots/slot-pool.ts";
+import type { SlotProgress } from "../slots/slot-progress.ts";
 import type { Console } from "../terminal/console.ts";
 
 /** A run of a study that is about to start or has already started. */
 export interface StudyStep {
   readonly run: string;
+  readonly slot: number;
   readonly settings: Settings;
   readonly loaded: LoadedExperiment;
   /** True if the previous run may have damaged the network. */
   readonly needsNewNetwork?: boolean;
 }
-
-/** The fields of a run that only a fault search knows. */
-export type SearchMarks = Pick<StudyRun, "isControl" | "upgradeVariations">;
 
 /** Executes the runs of a study. */
 export interface StudyRunner {
@@ -34,18 +39,22 @@ export interface StudyDependencies {
   readonly console: Pick<Console, "info" | "warn">;
   readonly now: () => Date;
   /** Returns true if this command must start no further run after the given one. */
-  readonly stopsAfter?: (run: StudyRun) => boolean;
+  readonly stopsAfter?: (run: StudyRun) => Promise<boolean>;
+  /** No run starts that is expected to end later than this. */
+  readonly budgetMs?: number | undefined;
+  /** Without a pool, the study has one slot. */
+  readonly pool?: SlotPool;
+  readonly progress?: SlotProgress;
+  /** Aborts when the user interrupts the command. */
+  readonly signal?: AbortSignal;
 }
 
-/** Executes the runs of a study one at a time and keeps its record up to date. */
+/** Keeps the record of a study up to date while its runs start and end. */
 export class RecordedRuns {
-  readonly #study: Pick<LoadedStudy, "experimentWith">;
-  readonly #dependencies: StudyDependencies;
+  readonly #dependencies: Pick<StudyDependencies, "save" | "console">;
   #record: StudyRecord;
-  #isStopped = false;
 
-  constructor(study: Pick<LoadedStudy, "experimentWith">, initialRecord: StudyRecord, dependencies: StudyDependencies) {
-    this.#study = study;
+  constructor(initialRecord: StudyRecord, dependencies: Pick<StudyDependencies, "save" | "console">) {
     this.#record = initialRecord;
     this.#dependencies = dependencies;
   }
@@ -54,57 +63,36 @@ export class RecordedRuns {
     return this.#record;
   }
 
-  get isStopped(): boolean {
-    return this.#isStopped;
+  get running(): readonly StartedRun[] {
+    return startedRunsOf(this.#record);
   }
 
-  async update(changes: Partial<StudyRecord>): Promise<void> {
-    this.#record = { ...this.#record, ...changes };
+  async start(started: StartedRun): Promise<void> {
+    this.#update([...this.running, started], {});
+    await this.save();
+  }
+
+  /** Records and prints the end of a run, without saving. */
+  finish(started: StartedRun, run: StudyRun | undefined, changes: Partial<StudyRecord> = {}): void {
+    if (run !== undefined) this.#dependencies.console.info(`  ${resultText(run)}`);
+    const running = this.running.filter((one) => one.run !== started.run);
+    this.#update(running, { ...changes, runs: [...this.#record.runs, ...(run === undefined ? [] : [run])] });
+  }
+
+  async save(): Promise<void> {
     await this.#dependencies.save(this.#record);
   }
 
-  /** Recovers and records the run that was in progress when the previous command stopped, if any. */
-  async recover(marks: SearchMarks = {}): Promise<StudyRun | undefined> {
-    if (this.#record.current === null) return undefined;
-    const { run, settings } = this.#record.current;
-    const text = settingsText(settings).replaceAll(/\s*\n\s*/g, " ");
-    this.#dependencies.console.info(`${run} was in progress when the previous command stopped: ${text}`);
-    const loaded = this.#study.experimentWith(settings);
-    const result = await this.#dependencies.runner.recover({ run, settings, loaded });
-    await this.#add(result, marks);
-    return result;
-  }
-
-  /**
-   * Executes and records one run.
-   *
-   * @param text A description of the run, printed before it starts
-   */
-  async execute(settings: Settings, text: string, needsNewNetwork = false, marks: SearchMarks = {}): Promise<StudyRun> {
-    const { runner, console, now } = this.#dependencies;
-    const run = newRunId(now());
-    await this.update({ current: { run, settings, begun: now().toISOString() } });
-    console.info(`run ${this.#record.runs.length + 1}, ${text}`);
-    const loaded = this.#study.experimentWith(settings);
-    const result = await runner.execute({ run, settings, loaded, needsNewNetwork });
-    await this.#add(result, marks);
-    return result;
-  }
-
-  async #add(run: StudyRun | undefined, marks: SearchMarks): Promise<void> {
-    if (run !== undefined) {
-      this.#dependencies.console.info(`  ${resultText(run)}`);
-      this.#isStopped = this.#dependencies.stopsAfter?.(run) === true;
-    }
-    await this.update({
-      runs: [...this.#record.runs, ...(run === undefined ? [] : [{ ...run, ...marks }])],
-      current: null,
-    });
+  #update(running: StartedRun[], changes: Partial<StudyRecord>): void {
+    const [oldest] = running;
+    const current = oldest === undefined ? null : { run: oldest.run, settings: oldest.settings, begun: oldest.begun };
+    this.#record = { ...this.#record, ...changes, current, running };
   }
 }
 
 function resultText(result: StudyRun): string {
-  const { run, verdict, against, seen, conclusion } = result;
+  const { verdict, against, seen, conclusion, settings, slot = 1, networksBeside } = result;
+  const run = networksBeside === undefined ? result.run : `${result.run} (${settings.scenario ?? `slot ${slot}`})`;
   if (conclusion !== undefined) return `${run} ${verdict}: ${conclusion}`;
   const broken = seen?.broken.map(({ what }) => violationName(what).replaceAll("-", " "));
   if (broken !== undefined && broken.length > 0) return `${run} broke it: ${broken.join(", ")}`;

@@ -1,10 +1,20 @@
 import { resolve } from "node:path";
-import { studyFolder, writeStudy } from "../../analysis/study/folders.ts";
+import { writeStudy } from "../../analysis/study/folders.ts";
 import { writeStudyReports } from "../../analysis/study/reports.ts";
-import type { LoadedStudy } from "../../schema/study/load.ts";
-import type { StudyRecord, StudyRun } from "../../schema/study/record.ts";
+import { type LoadedStudy, needsOwnNetwork } from "../../schema/study/load.ts";
+import { type StudyRecord, type StudyRun, startedRunsOf } from "../../schema/study/record.ts";
+import { allFinished } from "../../toolchain/parallel.ts";
+import { type ClusterSlots, withClusterSlots } from "../slots/cluster-slots.ts";
 import type { ResultsOptions, Session } from "../terminal/session.ts";
+import { isFaultStudy, runSearch } from "./fault-search.ts";
+import { initialRecord } from "./initial-record.ts";
 import { destroysAtEnd, isFailureToKeep, type LifetimeOptions } from "./network-lifetime.ts";
+import type { StudyDependencies } from "./recorded-runs.ts";
+import { runScenarios } from "./scenario-study.ts";
+import { StoredStudy } from "./stored-study.ts";
+import { runStudy } from "./study.ts";
+import { StudyRuns } from "./study-runs.ts";
+import { withSupportedFaults } from "./supported-faults.ts";
 
 export interface StudyOptions extends ResultsOptions, LifetimeOptions {
   /** The folder for the experiments that a fault search finds. */
@@ -28,52 +38,78 @@ export async function runOrResumeStudy(
   options: StudyOptions,
   session: Session,
 ): Promise<StudyResult> {
-  // Imported lazily, because it loads Pulumi, which is slow.
-  const { runStudy } = await import("./study.ts");
-  const { initialRecord } = await import("./initial-record.ts");
-  const { runSearch, isFaultStudy } = await import("./fault-search.ts");
-  const { runScenarios } = await import("./scenario-study.ts");
-  const { StudyRuns } = await import("./study-runs.ts");
-  const { withSupportedFaults } = await import("./supported-faults.ts");
   const study = await withSupportedFaults(written, options, session);
-  const results = resolve(options.results);
-  let record = await initialRecord(study, { ...options, results }, session.console);
-  const folder = studyFolder(results, record);
-  const runner: InstanceType<typeof StudyRuns> = new StudyRuns(study, options, results, session, {
-    isInherited: record.wasDeployed === false,
-    record: () => record,
-    save: (programs) => save(record, programs),
+  // Other networks would distort the studies that measure speed.
+  const { parallel = needsOwnNetwork(study) ? "auto" : 1 } = options;
+  const experiments = study.points.map(({ loaded }) => loaded);
+  return await withClusterSlots({ parallel, experiments, options }, session, async (slots) => {
+    const results = resolve(options.results);
+    const stored = new StoredStudy(results, await initialRecord(study, { ...options, results }, session.console));
+    try {
+      await slots.removeLeftovers(startedRunsOf(stored.record).map(({ slot }) => slot));
+      const kept = await runInSlots({ study, file, options: { ...options, results }, stored }, slots, session);
+      return { record: stored.record, page: resolve(stored.folder, "study.html"), kept };
+    } finally {
+      if (stored.record.runs.length > 0) await writeStudyReports(stored.folder, stored.record);
+      if (session.signals.command.aborted) session.console.info("run the same command to resume this study");
+    }
   });
-  const save = async (changed: StudyRecord, programs = record.programs): Promise<void> => {
-    const { wasDeployed = runner.wasDeployed } = changed;
-    record = { ...changed, programs, ...(wasDeployed === undefined ? {} : { wasDeployed }) };
-    await writeStudy(folder, record);
+}
+
+interface OpenStudy {
+  readonly study: LoadedStudy;
+  readonly file: string;
+  readonly options: StudyOptions;
+  readonly stored: StoredStudy;
+}
+
+/** @returns the stack that `--keep-failed` has kept, if any */
+async function runInSlots(
+  { study, file, options, stored }: OpenStudy,
+  slots: ClusterSlots,
+  { console, signals }: Session,
+): Promise<string | undefined> {
+  const isInherited = stored.record.wasDeployed === false;
+  const runnerOf: (slot: number) => StudyRuns = slots.perSlot(
+    (slot) =>
+      new StudyRuns(study, options, slot, {
+        isInherited: isInherited && slot.number === 1,
+        record: () => stored.record,
+        save: (programs) =>
+          stored.update({ programs, wasDeployed: stored.record.wasDeployed ?? runnerOf(1).wasDeployed }),
+      }),
+  );
+  let kept: { readonly slot: number; readonly stack: string } | undefined;
+  const dependencies: StudyDependencies = {
+    runner: {
+      execute: (step) => runnerOf(step.slot).execute(step),
+      recover: (step) => runnerOf(step.slot).recover(step),
+    },
+    // The runners maintain these two fields.
+    save: ({ programs: _, wasDeployed: __, ...changes }) => stored.update(changes),
+    async stopsAfter(run: StudyRun) {
+      const { slot = 1 } = run;
+      if (options.keepFailed === true && isFailureToKeep(study, run))
+        kept = { slot, stack: await runnerOf(slot).keep() };
+      return kept !== undefined;
+    },
+    console,
+    now: () => new Date(),
+    budgetMs: options.budget,
+    pool: slots.pool,
+    progress: slots.progress,
+    signal: signals.command,
   };
-  let kept: string | undefined;
-  const stopsAfter = (run: StudyRun): boolean => {
-    if (options.keepFailed === true && isFailureToKeep(study, run)) kept = runner.stackName;
-    return kept !== undefined;
-  };
-  try {
-    const { console } = session;
-    const dependencies = { runner, save, stopsAfter, console, now: () => new Date(), budgetMs: options.budget };
-    if (isFaultStudy(study))
-      await runSearch(study, record, {
-        ...dependencies,
-        folder: options.found ?? "found",
-        file,
-        signal: session.signals.command,
-      });
-    else await (study.scenarios ? runScenarios : runStudy)(study, record, dependencies);
-    const destroys = kept === undefined && destroysAtEnd(study, options);
-    await runner.close(destroys, record.wasDeployed === true);
-    // If a network of this name exists when the study continues, it is the user's.
-    if ((destroys || kept !== undefined) && record.wasDeployed === false)
-      await writeStudy(folder, { ...record, wasDeployed: undefined });
-  } finally {
-    session.console.settle();
-    if (record.runs.length > 0) await writeStudyReports(folder, record);
-    if (session.signals.command.aborted) session.console.info("run the same command to resume this study");
-  }
-  return { record, page: resolve(folder, "study.html"), kept };
+  if (isFaultStudy(study))
+    await runSearch(study, stored.record, { ...dependencies, folder: options.found ?? "found", file });
+  else await (study.scenarios ? runScenarios : runStudy)(study, stored.record, dependencies);
+  console.info(slots.progress.pace);
+
+  const { wasDeployed } = stored.record;
+  const destroys = kept?.slot !== 1 && destroysAtEnd(study, options);
+  await allFinished([runnerOf(1).close(destroys, wasDeployed === true), slots.releaseCopies()]);
+  // If a network of this name exists when the study continues, it is the user's.
+  if ((destroys || kept?.slot === 1) && wasDeployed === false)
+    await writeStudy(stored.folder, { ...stored.record, wasDeployed: undefined });
+  return kept?.stack;
 }

@@ -7,11 +7,12 @@ import { exitCodes } from "../../schema/exit-codes.ts";
 import type { LoadedStudy } from "../../schema/study/load.ts";
 import { type StudyRecord, studyJson } from "../../schema/study/record.ts";
 import { parseDuration } from "../../schema/units.ts";
+import { parallelOption } from "../slots/parallel-option.ts";
 import { keptStackText } from "../stages/clean-up/clean-up.ts";
 import { openInBrowser } from "../terminal/browser.ts";
 import { terminalFormat } from "../terminal/console.ts";
 import { type Session, setOption, targetCommand } from "../terminal/session.ts";
-import { runOrResumeStudy, type StudyOptions } from "./run-or-resume.ts";
+import type { StudyOptions } from "./run-or-resume.ts";
 
 export interface StudyCommandOptions extends StudyOptions {
   readonly open?: boolean;
@@ -23,6 +24,7 @@ export const studyCommand = (): Command =>
     .option("-o, --results <folder>", "results folder", "results")
     .option("--restart", "start from scratch instead of resuming after an interruption")
     .option("--budget <duration>", "time limit, such as 20m; the same command continues later", parseDurationOption)
+    .addOption(parallelOption("auto for report cards and fault searches, otherwise 1"))
     .option("--keep-failed", "stop at the first run that fails, and keep its network for diagnosis")
     .option("--open", "open the page in the browser");
 
@@ -40,6 +42,8 @@ export async function runAndPrintStudy(
   session: Session,
 ): Promise<StudyRecord> {
   for (const warning of study.base.warnings) session.console.warn(formatProblem(warning));
+  // Imported lazily, because it loads the Kubernetes client, which is slow.
+  const { runOrResumeStudy } = await import("./run-or-resume.ts");
   const { record, page, kept } = await runOrResumeStudy(study, file, options, session);
   const outcome = studyOutcome(record);
   const text = `${studyText(record, terminalFormat())}\n\n${relative(process.cwd(), page)}`;

@@ -1,5 +1,6 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { lackedCpu } from "../../analysis/checks/cpu-starvation.ts";
 import { toLoadedRun } from "../../analysis/compare/runs.ts";
 import { runFindingsOf, violationFindings } from "../../analysis/fault-search/run-findings.ts";
 import { scenarioDetailsOf } from "../../analysis/study/scenario-details.ts";
@@ -14,17 +15,17 @@ import { systemOf } from "../../schema/systems/index.ts";
 import { ServiceUnreachable } from "../cluster/retry.ts";
 import { unmarkUncollected } from "../journal/uncollected.ts";
 import { withStoredOptions } from "../pulumi/find-stack.ts";
+import { deploymentKeyOf, type Slot, StackRuns } from "../slots/stack-runs.ts";
 import { requirePreflight } from "../stages/check/preflight.ts";
 import { judgeRun, type RunOutcome } from "../stages/judge/judge.ts";
 import { planFor } from "../stages/plan/plan.ts";
 import { chooseTarget } from "../stages/prepare/target.ts";
 import type { RunRequest } from "../stages/request.ts";
-import { executeRun, resumeRun } from "../stages/run.ts";
-import type { CommonOptions, Session } from "../terminal/session.ts";
-import { isDestroyedAfter, type LifetimeOptions } from "./network-lifetime.ts";
+import { resumeRun } from "../stages/run.ts";
+import type { ResultsOptions } from "../terminal/session.ts";
+import { destroysAtEnd, isDestroyedAfter, type LifetimeOptions } from "./network-lifetime.ts";
 import { changedProgramsText, type ProgramDigests, programDigests } from "./program-digests.ts";
 import type { StudyRunner, StudyStep } from "./recorded-runs.ts";
-import { deploymentKeyOf, StackRuns } from "./stack-runs.ts";
 
 /** Connects the commands of one study through its record. */
 export interface StudyHistory {
@@ -35,20 +36,14 @@ export interface StudyHistory {
   save(programs: ProgramDigests): Promise<void>;
 }
 
-/** Executes the runs of a study on one stack. */
+/** Executes the runs of a study in one slot. */
 export class StudyRuns extends StackRuns implements StudyRunner {
   readonly #study: LoadedStudy;
   readonly #history: StudyHistory;
   readonly #lifetime: LifetimeOptions;
 
-  constructor(
-    study: LoadedStudy,
-    options: CommonOptions & LifetimeOptions,
-    results: string,
-    session: Session,
-    history: StudyHistory,
-  ) {
-    super(study.base, options, results, session);
+  constructor(study: LoadedStudy, options: ResultsOptions & LifetimeOptions, slot: Slot, history: StudyHistory) {
+    super(study.base, { ...options, destroy: destroysAtEnd(study, options) }, slot);
     this.#study = study;
     this.#history = history;
     this.#lifetime = options;
@@ -56,7 +51,7 @@ export class StudyRuns extends StackRuns implements StudyRunner {
 
   /** The study owns a network that this command or an earlier one deployed for it. */
   protected override get ownsData(): boolean {
-    return this.wasDeployed === false || this.#history.isInherited;
+    return super.ownsData || this.#history.isInherited;
   }
 
   async execute({ settings, loaded, run, needsNewNetwork = false }: StudyStep): Promise<StudyRun> {
@@ -68,7 +63,7 @@ export class StudyRuns extends StackRuns implements StudyRunner {
     if (isReplaced) await this.#replaceNetwork(loaded, run);
     const request = await this.prepareRun(loaded, run);
     await this.#recordPrograms(loaded);
-    const outcome = await executeRun({
+    const outcome = await this.slot.execute({
       ...request,
       isDestroyedAfter: (summary) => this.ownsData && isDestroyedAfter(this.#study, this.#lifetime, runs, summary),
     });
@@ -100,7 +95,7 @@ export class StudyRuns extends StackRuns implements StudyRunner {
     if (this.ownsData) return await this.destroyNetwork(loaded);
     const { name, network } = loaded.experiment;
     if (systemOf(network).hasBlocks) throw alreadyDeployedError(name, "the next run needs a new one, so the study");
-    this.session.console.warn(
+    this.slot.session.console.warn(
       `the previous run had a violation, which can affect the next run; the network is kept because it was deployed before the study`,
     );
   }
@@ -110,18 +105,17 @@ export class StudyRuns extends StackRuns implements StudyRunner {
    * fetched now.
    */
   async recover({ settings, loaded, run }: StudyStep): Promise<StudyRun | undefined> {
-    const folder = join(this.results, loaded.experiment.name, run);
-    const outcome = existsSync(folder)
-      ? await judgeRun(folder)
-      : await this.#collect(await this.prepareRun(loaded, run));
+    const folder = join(this.options.results, loaded.experiment.name, run);
+    const request = await this.prepareRun(loaded, run);
+    const outcome = existsSync(folder) ? await judgeRun(folder) : await this.#collect(request);
     return outcome && this.#studyRun(settings, outcome, { tookMs: null, deployed: false });
   }
 
   async #collect(request: RunRequest): Promise<RunOutcome | undefined> {
-    const { loaded, run, console } = request;
+    const { loaded, run, console, stack, results } = request;
     try {
-      const outcome = await resumeRun(request);
-      if (outcome === undefined) await unmarkUncollected(this.results, loaded, run);
+      const outcome = (await stack.isEmpty()) ? undefined : await resumeRun(request);
+      if (outcome === undefined) await unmarkUncollected(results, loaded, run);
       return outcome;
     } catch (error) {
       // If the command was killed during the deployment, the conductor may not exist.
@@ -132,12 +126,12 @@ export class StudyRuns extends StackRuns implements StudyRunner {
   }
 
   /**
-   * On the first call, also runs the preflight checks for every network of the study.
+   * On the first call in the first slot, also runs the preflight checks for every network of the study.
    *
    * @throws EnvironmentError if the cluster cannot run one of them. No network has been deployed at that point.
    */
   override async prepareRun(loaded: LoadedExperiment, run: string): Promise<RunRequest> {
-    const isFirst = this.wasDeployed === undefined;
+    const isFirst = this.slot.number === 1 && this.wasDeployed === undefined;
     const request = await super.prepareRun(loaded, run);
     if (!isFirst) return request;
     const { base, points } = this.#study;
@@ -145,6 +139,7 @@ export class StudyRuns extends StackRuns implements StudyRunner {
       throw alreadyDeployedError(base.experiment.name, this.#study.break ? "a fault search" : "the scenarios");
     const chosen = await chooseTarget(await withStoredOptions(base.experiment.name, this.options));
     const distinct = new Map(points.map((point) => [deploymentKeyOf(point.loaded), point.loaded]));
+    distinct.delete(deploymentKeyOf(loaded));
     for (const one of distinct.values())
       await requirePreflight(chosen, request.target.connection, await planFor(chosen, one), request.console);
     return request;
@@ -157,6 +152,7 @@ export class StudyRuns extends StackRuns implements StudyRunner {
   ): StudyRun {
     const kinds = violationFindings(summary).map(({ what }) => what);
     const endpoints = analysis.data.spec?.endpoints ?? [];
+    const networksBeside = summary.environment?.networksBeside;
     const count = endpoints.filter(isTwin).length / 2;
     const scenario = this.#study.scenarios?.find(({ name }) => name === settings.scenario);
     return {
@@ -166,6 +162,8 @@ export class StudyRuns extends StackRuns implements StudyRunner {
       against: [...new Set(summary.reasons.map(({ check }) => check))],
       objectives: summary.objectives,
       ...cost,
+      ...(networksBeside && { networksBeside }),
+      ...(lackedCpu(summary, analysis.data) && { lackedCpu: true }),
       ...(kinds.length > 0 && { violations: kinds }),
       ...(count > 0 && { twins: { count, share: twinShare(endpoints) } }),
       ...(this.#study.break && { seen: runFindingsOf(analysis) }),

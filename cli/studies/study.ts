@@ -11,12 +11,14 @@ import type { LoadedExperiment } from "../../schema/load.ts";
 import { hasTwins, type LoadedStudy, type StudyPoint } from "../../schema/study/load.ts";
 import { type StudyRecord, settingsText, studyRecordVersion } from "../../schema/study/record.ts";
 import { haltMetricOf } from "../../schema/study/scenario-objectives.ts";
+import { deploymentKeyOf } from "../slots/stack-runs.ts";
 import { newRunId } from "../stages/request.ts";
 import { formatSeconds } from "../terminal/console.ts";
 import { isFaultStudy, restoreSearch } from "./fault-search.ts";
-import { RecordedRuns, type StudyDependencies } from "./recorded-runs.ts";
+import type { StudyDependencies } from "./recorded-runs.ts";
+import { type RunSource, sharedTimeMs } from "./run-source.ts";
 import { scenarioPlanOf } from "./scenario-study.ts";
-import { deploymentKeyOf } from "./stack-runs.ts";
+import { executeStudy } from "./study-loop.ts";
 
 /** Creates the record of a new study. */
 export const newStudyRecord = (study: LoadedStudy, now: Date): StudyRecord => ({
@@ -62,46 +64,42 @@ const planOf = (study: LoadedStudy) => ({
   })),
 });
 
-/**
- * Executes the remaining runs of a study.
- *
- * @param budgetMs The time budget for all runs. Runs that do not fit in it are skipped.
- */
+/** Executes the remaining runs of a parameter sweep or a capacity search. Runs that do not fit in the budget are skipped. */
 export async function runStudy(
   study: LoadedStudy,
   initialRecord: StudyRecord,
-  { budgetMs, ...dependencies }: StudyDependencies & { readonly budgetMs?: number | undefined },
+  dependencies: StudyDependencies,
 ): Promise<StudyRecord> {
-  const { console } = dependencies;
-  const startedMs = performance.now();
+  const { console, budgetMs } = dependencies;
   const loadMs = ({ loaded }: StudyPoint): number => phasesMs(loaded);
   const fullPlan = planOf(study);
-  const plan =
+  const planFor = (slots: number) =>
     budgetMs === undefined
       ? fullPlan
-      : fitToBudget(fullPlan, initialRecord.runs, { vary: study.vary, loadMs, budgetMs });
-  const runs = new RecordedRuns(study, initialRecord, dependencies);
-  const left = (): RemainingWork => estimateRemainingWork(plan, runs.record.runs, loadMs);
-  const isOverBudget = (): boolean => {
-    const spentMs = performance.now() - startedMs;
-    const nextMs = left().ms / Math.max(1, left().runs);
-    return budgetMs !== undefined && spentMs + nextMs > budgetMs;
-  };
-
-  console.info(`study ${study.name}: ${outlookText(left(), plan)}`);
+      : fitToBudget(fullPlan, initialRecord.runs, { vary: study.vary, loadMs, budgetMs: budgetMs * slots });
+  const plan = planFor(1);
+  console.info(`study ${study.name}: ${outlookText(estimateRemainingWork(plan, initialRecord.runs, loadMs), plan)}`);
   if (plan !== fullPlan) console.info("the full study exceeds its time budget: the ends of each range run first");
-  await runs.recover();
-  const next = () => nextSettings(plan, runs.record.runs)?.settings;
-  for (let settings = next(); settings !== undefined && !runs.isStopped; settings = next()) {
-    if (isOverBudget()) {
-      console.info("the time budget is used up; run the same command to continue");
-      break;
-    }
-    const text = settingsText(settings) || study.base.experiment.name;
-    const needsNewNetwork = fullPlan.deploysEveryRun || runs.record.runs.at(-1)?.violations !== undefined;
-    await runs.execute(settings, `about ${formatSeconds(left().ms / 1000)} left: ${text}`, needsNewNetwork);
-  }
-  return runs.record;
+
+  const source: RunSource = {
+    next({ number, previous }, { runs, running, slots }) {
+      // Only the network of the first slot outlives a command.
+      const last = number === 1 ? runs.findLast(({ slot }) => slot === undefined) : previous;
+      const next = nextSettings(planFor(slots), runs, { running, last });
+      if (next === undefined) return undefined;
+      return {
+        settings: next.settings,
+        label: settingsText(next.settings) || study.base.experiment.name,
+        loadMs: loadMs(next.point),
+        needsNewNetwork: fullPlan.deploysEveryRun || last?.violations !== undefined,
+      };
+    },
+    outlook(state) {
+      const work = estimateRemainingWork(planFor(state.slots), state.runs, loadMs);
+      return `about ${formatSeconds(sharedTimeMs(work, state) / 1000)} left`;
+    },
+  };
+  return await executeStudy(study, initialRecord, source, dependencies);
 }
 
 const phasesMs = ({ experiment: { workload } }: LoadedExperiment): number =>

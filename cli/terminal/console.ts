@@ -81,12 +81,14 @@ function terminalParts(): Omit<Console, "result" | "terminal"> {
   };
 }
 
-/** A terminal line with a spinner that is updated in place. */
+/** One or more terminal lines with a spinner, which are updated in place. */
 class StatusLine {
   #spinner: Spinner | undefined;
 
   show(text: string): void {
-    const fitting = text.slice(0, Math.max(20, (stderr.columns ?? 80) - 4));
+    // Lines that have scrolled off the screen could not be replaced.
+    const lines = text.split("\n").slice(0, Math.max(1, (stderr.rows || 24) - 1));
+    const fitting = lines.map((line) => line.slice(0, Math.max(20, (stderr.columns ?? 80) - 4))).join("\n");
     if (this.#spinner === undefined) {
       this.#spinner = yoctoSpinner({ text: fitting, stream: stderr }).start();
     } else {

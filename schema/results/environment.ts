@@ -34,6 +34,10 @@ export const environmentSchema = z.strictObject({
   images: z.array(z.strictObject({ name: z.string(), image: z.string(), digest: z.string().nullable() })),
   /** The Git commit of the repository with the experiment file when the run started; absent outside a repository. */
   commit: projectCommitSchema.optional(),
+  /** The name of the copy of the experiment that a parallel slot deployed; absent if it ran under its own name. */
+  deployedAs: z.string().optional(),
+  /** The highest number of other networks that the command had during the run; absent if there were none. */
+  networksBeside: z.int().optional(),
   versions: z.record(z.string(), z.string()),
   /** Runs of earlier versions may have "orrery", a substitute for Pulumi's official plugin. */
   kubernetesPlugin: z.enum(["official", "orrery"]),

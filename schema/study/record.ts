@@ -34,6 +34,19 @@ const scenarioDetailsSchema = z.strictObject({
 });
 export type ScenarioDetails = z.output<typeof scenarioDetailsSchema>;
 
+/** The fields of a run that its study sets before it starts. */
+const runMarksSchema = z.strictObject({
+  /** True for a run of a finding against the control. It is not part of what the search tried or found. */
+  isControl: z.literal(true).optional(),
+  /** The ways in which the search varied the upgrade. Absent if the run had no upgrade. */
+  upgradeVariations: z.array(z.string()).optional(),
+});
+export type RunMarks = z.output<typeof runMarksSchema>;
+
+const currentRunSchema = z.strictObject({ run: z.string(), settings: settingsSchema, begun: z.iso.datetime() });
+const startedRunSchema = currentRunSchema.extend({ slot: z.int(), marks: runMarksSchema.optional() });
+export type StartedRun = z.output<typeof startedRunSchema>;
+
 const studyRunSchema = z.strictObject({
   run: z.string(),
   settings: settingsSchema,
@@ -56,10 +69,15 @@ const studyRunSchema = z.strictObject({
   details: scenarioDetailsSchema.optional(),
   /** Present for the runs of a fault search and of standard scenarios. */
   seen: z.preprocess(withoutFormerName, runFindingsSchema).optional(),
-  /** True for a run of a finding against the control. It is not part of what the search tried or found. */
-  isControl: z.literal(true).optional(),
-  /** The ways in which the search varied the upgrade. Absent if the run had no upgrade. */
-  upgradeVariations: z.array(z.string()).optional(),
+  ...runMarksSchema.shape,
+  /** The parallel slot of the run. Absent for the first slot. */
+  slot: z.int().optional(),
+  /** The highest number of the study's other networks during the run. Absent if there were none. */
+  networksBeside: z.int().optional(),
+  /** True if the drivers or their nodes were short of CPU for a notable part of the run. */
+  lackedCpu: z.literal(true).optional(),
+  /** True for an invalid run that was repeated with fewer slots. It does not count as an attempt. */
+  isDiscounted: z.literal(true).optional(),
   /** Everything that comparisons need, so that run folders can be deleted. */
   record: runRecordSchema,
 });
@@ -137,10 +155,20 @@ export const studyRecordSchema = z.strictObject({
    * first run, and after the study has destroyed its network or left it to the user.
    */
   wasDeployed: z.boolean().optional(),
-  /** The run in progress. A resumed study recovers the outcome of this run. */
-  current: z.strictObject({ run: z.string(), settings: settingsSchema, begun: z.iso.datetime() }).nullable(),
+  /** The oldest run in progress. */
+  current: currentRunSchema.nullable(),
+  /** All runs in progress, whose outcomes a resumed study recovers. Absent in records of earlier versions. */
+  running: z.array(startedRunSchema).optional(),
 });
 export type StudyRecord = z.output<typeof studyRecordSchema>;
+
+/** Returns the runs in progress, also for the record of an earlier version. */
+export const startedRunsOf = ({ current, running }: StudyRecord): readonly StartedRun[] =>
+  current === null ? [] : running?.length ? running : [{ ...current, slot: 1 }];
+
+/** Returns the runs that count as attempts. */
+export const attemptsIn = <Run extends Pick<StudyRun, "isDiscounted">>(runs: readonly Run[]): Run[] =>
+  runs.filter(({ isDiscounted }) => !isDiscounted);
 
 /** Returns a record as `study.json` and `--json` contain it. Existing scripts read `conclusive` under the name `tells`. */
 export const studyJson = (record: StudyRecord) => ({

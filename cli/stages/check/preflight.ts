@@ -38,7 +38,7 @@ export async function preflightChecks(
   { experiment, traits, images: names }: DeploymentPlan,
 ): Promise<Check[]> {
   const { images, missing } = await findImages(chosen.module, chosen.settings, names);
-  const graph = await sampleGraph(withPeakMembers(experiment), { run: "sample", target: { ...traits, images } });
+  const graph = await peakGraph({ experiment, traits }, images);
   const config = kubeConfigOf(connection);
   const namespace = namespaceOf(experiment.name);
   const free = await freeCapacityOf(config, [namespace, agentNamespaceOf(namespace)], tolerationsOf(experiment));
@@ -103,6 +103,12 @@ export async function doctorFaultChecks(
   ]);
   return checks.map((check) => (check.status === "fail" ? { ...check, status: "warn" } : check));
 }
+
+/** Returns the resources of a run at the time when it has the most members. */
+export const peakGraph = (
+  { experiment, traits }: Pick<DeploymentPlan, "experiment" | "traits">,
+  images: ClusterTarget["images"],
+) => sampleGraph(withPeakMembers(experiment), { run: "sample", target: { ...traits, images } });
 
 /** Returns the experiment resized to the largest member count that it reaches during a run. */
 function withPeakMembers(experiment: Experiment): Experiment {

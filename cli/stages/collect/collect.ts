@@ -9,6 +9,7 @@ import type { RunStatus } from "../../../schema/run/conductor-api.ts";
 import { coreApi, kubeConfigOf } from "../../../targets/kube-client.ts";
 import { retryClusterRequest } from "../../cluster/retry.ts";
 import { savedProjectCommit } from "../../journal/project-commit.ts";
+import { resultsName } from "../../slots/slot-names.ts";
 import type { ConductorClient } from "../load/conductor-client.ts";
 import { type RunRequest, retryOptions } from "../request.ts";
 import { locateConnectorExceptions } from "./connector-locations.ts";
@@ -32,7 +33,7 @@ export async function collect(
   const { loaded, run, console } = request;
   const kubeconfig = kubeConfigOf(request.target.connection);
   const namespace = namespaceOf(loaded.experiment.name);
-  const folder = join(request.results, loaded.experiment.name, run);
+  const folder = join(request.results, resultsName(loaded), run);
   const retry = retryOptions(request);
   // Use the workers' finish times rather than the current time, because a run can be collected long after it ended.
   const endMs = Math.max(...completed.workers.map(({ doneAtMs }) => doneAtMs ?? completed.nowMs));
@@ -41,7 +42,12 @@ export async function collect(
     () => describeEnvironment(kubeconfig, namespace, request.target, { ...window, ...nodes }),
     retry,
   );
-  const environment = { ...cluster, commit: await savedProjectCommit(request) };
+  const environment = {
+    ...cluster,
+    commit: await savedProjectCommit(request),
+    deployedAs: loaded.slot && loaded.experiment.name,
+    networksBeside: request.networksBeside?.() || undefined,
+  };
   const observed = await collectTelemetryFiles(
     createTelemetryClient(kubeconfig, namespace),
     loaded.experiment,

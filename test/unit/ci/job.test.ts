@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { analyse } from "../../../analysis/summary.ts";
-import { checkExperiment, type ExperimentJob } from "../../../ci/job-experiment.ts";
+import { checkExperiment, type ExperimentJob, runAndDestroy } from "../../../ci/job-experiment.ts";
 import { publishJob, writeJobReports } from "../../../ci/job-reports.ts";
 import { type FileResult, noResult, worstVerdict } from "../../../ci/job-result.ts";
 import { type Baseline, baselineVersion } from "../../../schema/results/comparison.ts";
@@ -39,17 +39,15 @@ const baseline: Baseline = {
 async function check(script: readonly (Summary | Error)[], job: Partial<ExperimentJob> = {}, latencyMs = 10) {
   const calls: string[] = [];
   const pending = [...script];
+  const run = async () => {
+    calls.push("run");
+    const summary = pending.shift() ?? new Error("unexpected extra run");
+    if (summary instanceof Error) throw summary;
+    return { summary, record: latencyRecord(`now-${calls.length}`, latencyMs + calls.length / 1_000) };
+  };
   const result = await checkExperiment(
     { file: "kv.yaml", baselines: [], comparison: {}, ...job },
-    {
-      async run() {
-        calls.push("run");
-        const summary = pending.shift() ?? new Error("unexpected extra run");
-        if (summary instanceof Error) throw summary;
-        return { summary, record: latencyRecord(`now-${calls.length}`, latencyMs + calls.length / 1_000) };
-      },
-      destroy: async () => void calls.push("destroy"),
-    },
+    { run: () => runAndDestroy(run, async () => void calls.push("destroy")), slots: () => 1 },
   );
   const runs = script.length - pending.length;
   expect(calls).toEqual(Array.from({ length: runs }, () => ["run", "destroy"]).flat());
@@ -92,13 +90,25 @@ describe("an experiment in a CI job", () => {
       const result = await checkExperiment(
         { file: "kv.yaml", baselines: [], comparison: {} },
         {
-          run: async () => ({ summary, record: latencyRecord("a", 1) }),
-          destroy: () => Promise.reject(new Error("stuck")),
+          run: () =>
+            runAndDestroy(
+              async () => ({ summary, record: latencyRecord("a", 1) }),
+              () => Promise.reject(new Error("stuck")),
+            ),
+          slots: () => 1,
         },
       );
       expect(result).toMatchObject({ verdict, reason: expect.stringContaining("stuck") });
     },
   );
+
+  test("starts runs side by side, and fails if any of them fails", async () => {
+    const pending = [pass, fail, pass, pass];
+    const run = async () => ({ summary: pending.shift() ?? invalid, record: latencyRecord("a", 1) });
+    const job = { file: "kv.yaml", baselines: [], comparison: {}, runs: 4 };
+    expect(await checkExperiment(job, { run, slots: () => 3 })).toMatchObject({ verdict: "fail", run: fail });
+    expect(pending).toHaveLength(1);
+  });
 
   test.each([
     ["passes if the latency is unchanged", 10, undefined, "pass", 4],

@@ -64,7 +64,9 @@ test("a rebuild between two runs stops the card", async () => {
     override prepareRun = async () => ({}) as never;
   }
   const history = { isInherited: false, record: () => earlier, save: async () => expect.unreachable() };
-  const runner = new WithoutCluster(study, options, options.results, {} as never, history);
+  const runner = new WithoutCluster(study, options, {} as never, history);
   await writeFile(program, "second build");
-  await expect(runner.execute({ run: "next", settings: {}, loaded: study.base })).rejects.toThrow("mix two builds");
+  await expect(runner.execute({ run: "next", slot: 1, settings: {}, loaded: study.base })).rejects.toThrow(
+    "mix two builds",
+  );
 });

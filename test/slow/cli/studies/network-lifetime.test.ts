@@ -18,7 +18,13 @@ async function summaries() {
 async function runSweep(stopsAfter: () => boolean): Promise<StudyRun[]> {
   const runner = new SimulatedRuns({ capacity: 2_000, noise: 0.05 });
   const console = { info: () => undefined, warn: () => undefined };
-  const dependencies = { runner, console, stopsAfter, save: async () => undefined, now: clock() };
+  const dependencies = {
+    runner,
+    console,
+    stopsAfter: async () => stopsAfter(),
+    save: async () => undefined,
+    now: clock(),
+  };
   return (await runStudy(sweep, newStudyRecord(sweep, new Date(0)), dependencies)).runs;
 }
 

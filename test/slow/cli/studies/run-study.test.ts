@@ -3,9 +3,9 @@ import { join, resolve } from "node:path";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { studyText } from "../../../../analysis/study/outcome.ts";
 import { renderStudy } from "../../../../analysis/study/page.ts";
+import { StackRuns } from "../../../../cli/slots/stack-runs.ts";
 import type { StudyRunner, StudyStep } from "../../../../cli/studies/recorded-runs.ts";
 import { runOrResumeStudy } from "../../../../cli/studies/run-or-resume.ts";
-import { StackRuns } from "../../../../cli/studies/stack-runs.ts";
 import { isStudyComplete, newStudyRecord, runStudy } from "../../../../cli/studies/study.ts";
 import { StudyRuns } from "../../../../cli/studies/study-runs.ts";
 import { createConsole } from "../../../../cli/terminal/console.ts";
@@ -151,13 +151,13 @@ describe("a run that needs a new network", () => {
       override prepareRun = () => Promise.reject(new Error("run"));
     }
     const session = { console: { warn: () => steps.push("warn") } } as never;
-    const runner = new Stub(loaded, { target: "none" }, "results", session, {
+    const runner = new Stub(loaded, { target: "none", results: "results" }, { number: 1, session } as never, {
       isInherited: earlier?.wasDeployed === false,
       record: () => ({ runs: [] }),
       save: async () => undefined,
     });
     await runner
-      .execute({ run: "next", settings: {}, loaded: loaded.base, needsNewNetwork: true })
+      .execute({ run: "next", slot: 1, settings: {}, loaded: loaded.base, needsNewNetwork: true })
       .catch(({ message }) => steps.push(message));
     return steps;
   }
@@ -183,7 +183,9 @@ test("a fault search refuses the user's network, also when the command is repeat
   });
   onTestFinished(() => void vi.restoreAllMocks());
   const search = await loadStudy("examples/break-kv.yaml");
-  const options = { target: "none", results: await temporaryFolder() };
+  const options = { target: "local", results: await temporaryFolder() };
+  vi.stubEnv("ORRERY_HOME", options.results);
+  onTestFinished(() => void vi.unstubAllEnvs());
   const console = { info: () => undefined, settle: () => undefined };
   const session = { console, signals: { command: new AbortController().signal } } as never;
   for (const _ of ["first", "repeated"]) {
@@ -194,6 +196,7 @@ test("a fault search refuses the user's network, also when the command is repeat
 
 test("starts no further run after an interrupt", async () => {
   const signals = { command: AbortSignal.abort(new Interrupted()), children: new AbortController().signal };
-  const runs = new StackRuns(study.base, { target: "none" }, "results", { console: createConsole(true), signals });
+  const slot = { number: 1, session: { console: createConsole(true), signals } } as never;
+  const runs = new StackRuns(study.base, { target: "none", results: "results" }, slot);
   await expect(runs.prepareRun(study.base, "next")).rejects.toThrow(Interrupted);
 });

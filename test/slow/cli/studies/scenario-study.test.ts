@@ -7,10 +7,10 @@ import { reportCardRows } from "../../../../analysis/study/report-card.ts";
 import { reportCardSuite } from "../../../../analysis/study/report-card-formats.ts";
 import { renderStudyMarkdown } from "../../../../analysis/study/reports.ts";
 import { scenarioResultOf } from "../../../../analysis/study/scenario-runs.ts";
+import { deploymentKeyOf } from "../../../../cli/slots/stack-runs.ts";
 import type { StudyStep } from "../../../../cli/studies/recorded-runs.ts";
 import { writeScenarioFiles } from "../../../../cli/studies/scenario-files.ts";
 import { runScenarios } from "../../../../cli/studies/scenario-study.ts";
-import { deploymentKeyOf } from "../../../../cli/studies/stack-runs.ts";
 import { isStudyComplete, newStudyRecord } from "../../../../cli/studies/study.ts";
 import { type Changes, loadExperiment } from "../../../../schema/load.ts";
 import { type LoadedStudy, loadCheck, loadStudy } from "../../../../schema/study/load.ts";
@@ -194,7 +194,10 @@ async function simulate(study: LoadedStudy, behavior: Behavior, from?: StudyReco
     if (error.message !== "killed") throw error;
   });
   const stepOf = (name: string) => steps.findLast(({ settings }) => settings.scenario === name);
-  const redeployed = steps.filter(({ needsNewNetwork }) => needsNewNetwork).map(({ settings }) => settings.scenario);
+  // A new network runs the baseline before a standard scenario.
+  const redeployed = steps.flatMap(({ needsNewNetwork, settings: { scenario } }, index) =>
+    needsNewNetwork ? [scenario === "no-fault" ? steps[index + 1]?.settings.scenario : scenario] : [],
+  );
   return { record, steps, stepOf, redeployed };
 }
 
@@ -267,7 +270,7 @@ describe("a report card", () => {
     expect(reportCardSuite(killed.record).cases.at(-1)?.outcome).toBe("failed");
     expect((await simulate(cometbft, () => undefined, killed.record, 1_000)).steps).toEqual([]);
     const resumed = await simulate(cometbft, () => undefined, killed.record);
-    expect([resumed.steps.length, resumed.redeployed, studyOutcome(resumed.record)]).toEqual([5, ["split"], "pass"]);
+    expect([resumed.steps.length, resumed.redeployed, studyOutcome(resumed.record)]).toEqual([6, ["split"], "pass"]);
   });
 
   test("adapts its times to slow finality and slow restarts", async () => {
