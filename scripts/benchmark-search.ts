@@ -2,7 +2,7 @@
  * Measures the fault search on simulated networks: the time until the first finding, and until an experiment with at most two faults,
  * or three if the bug needs them, reproduces it. Times are simulated, so the results do not depend on the machine.
  *
- * Usage: node scripts/benchmark-search.ts [seeds]
+ * Usage: node scripts/benchmark-search.ts [seeds] [slots] [part of the name of a row]
  */
 
 import type { SearchPlan } from "../analysis/fault-search/plan.ts";
@@ -14,15 +14,19 @@ import { loadExperiment } from "../schema/load.ts";
 import { faultChoices } from "../schema/study/fault-choices.ts";
 import { crashWindows } from "../test/support/results/simulated-disk.ts";
 import { type ExecutedFault, SimulatedFaults, type Weakness } from "../test/support/results/simulated-faults.ts";
+import { simulateSlots } from "../test/support/results/simulated-slots.ts";
 
 registerBuiltInCheckers();
 registerBuiltInPresets();
 
 const limitMs = 60 * 60_000;
-const goalMs = 15 * 60_000;
+/** The time to deploy the first network of each slot, and to replace a damaged or different one. */
+const deployMs = 25_000;
 /** The probability that triggering a simulated bug causes a violation. */
 const hitRate = 0.8;
 const seeds = Number(process.argv[2] ?? 20);
+const slots = Number(process.argv[3] ?? 1);
+const rowFilter = process.argv[4] ?? "";
 const { experiment } = await loadExperiment("examples/kv.yaml");
 const choices = faultChoices(experiment, ["kill", "pause", "partition", "delay"]);
 
@@ -99,25 +103,24 @@ const families: Readonly<Record<string, Family>> = {
 
 function measure(weakness: Weakness, { faults = 2, plan: own }: Family, seed: number) {
   const network = new SimulatedFaults({ "lost-writes": weakness }, seed);
-  network.redeployMs = 25_000;
   const plan = { seed, choices, atOnce: 2, recoverMs: 15_000, forMs: limitMs, allows: () => true };
   const search = new FaultSearch({ ...plan, ...own });
   const times = { foundMs: limitMs, shortMs: limitMs };
-  for (let next = search.next; next !== undefined && times.shortMs === limitMs; next = search.next) {
-    search.add(network.execute(next));
+  for (const { endMs } of simulateSlots(search, network, { slots, deployMs })) {
     const finding = search.findings.get("lost-writes");
     if (finding === undefined) continue;
-    times.foundMs = Math.min(times.foundMs, search.pastRuns.spentMs);
-    if (finding.schedule.faults.length <= faults && finding.counted.broke > 0) times.shortMs = search.pastRuns.spentMs;
+    times.foundMs = Math.min(times.foundMs, endMs);
+    if (finding.schedule.faults.length <= faults && finding.counted.broke > 0) return { ...times, shortMs: endMs };
   }
   return times;
 }
 
 const minutes = (times: readonly number[]): number => Number((median(times) / 60_000).toFixed(1));
-const percentInTime = (times: readonly number[]): number =>
-  Math.round((100 * times.filter((ms) => ms <= goalMs).length) / times.length);
+const percentWithin = (goalMinutes: number, times: readonly number[]): number =>
+  Number(((100 * times.filter((ms) => ms <= goalMinutes * 60_000).length) / times.length).toFixed(1));
+const rows = Object.entries(families).filter(([bugs]) => bugs.includes(rowFilter));
 console.table(
-  Object.entries(families).map(([bugs, family]) => {
+  rows.map(([bugs, family]) => {
     console.error(`searching for bugs with ${bugs}`);
     const all = family.weaknesses.flatMap((one, index) =>
       Array.from({ length: seeds }, (_, seed) => measure(one, family, 1_000 * (index + 1) + seed)),
@@ -128,9 +131,10 @@ console.table(
       bugs,
       searches: all.length,
       "found, min": minutes(found),
-      "found in 15 min, %": percentInTime(found),
+      "found in 5 min, %": percentWithin(5, found),
+      "found in 15 min, %": percentWithin(15, found),
       "minimized, min": minutes(minimized),
-      "minimized in 15 min, %": percentInTime(minimized),
+      "minimized in 15 min, %": percentWithin(15, minimized),
     };
   }),
 );

@@ -82,7 +82,8 @@ async function runVariant(bug: KnownBug, kind: string, ...flags: string[]): Prom
 async function runSearch(bug: KnownBug): Promise<KnownBugRow["search"]> {
   const choices = faultChoices((await loadExperiment(bug.file)).experiment, "all");
   const kinds = [...new Set(choices.flatMap(({ fault, forgets }) => (forgets ? [] : fault.kind)))];
-  const flags = ["--control", bug.fixed, "--found", join(values.results, "found", bug.name)];
+  // The table adds up the durations of the runs, and its times must not depend on the number of cores.
+  const flags = ["--parallel", "1", "--control", bug.fixed, "--found", join(values.results, "found", bug.name)];
   const isComplete = (record?: StudyRecord) => values.search === "none" || record?.current === null;
   return await runStudy(
     bug,

@@ -1,6 +1,6 @@
 import type { FaultChoice } from "../../schema/study/fault-choices.ts";
-import type { SearchHistory } from "./history.ts";
-import { type FaultTiming, openSpanOf, type TimedFault, type Variant } from "./schedule.ts";
+import type { RunFindings } from "../../schema/study/fault-search.ts";
+import { type FaultSchedule, type FaultTiming, openSpanOf, type TimedFault, type Variant } from "./schedule.ts";
 
 /** A fault, and its timing relative to the previous fault. */
 export type ScheduleStep = Pick<TimedFault, "choice" | "gap">;
@@ -22,6 +22,9 @@ const weights = {
   /** The factor for a fault that waits until the network has recovered, which takes time. */
   later: 0.5,
 } as const;
+
+/** After this many attempts, the chance falls polynomially. An exponential would round to zero in a long search. */
+const maxExponentialAttempts = 50;
 
 /** A fault, or an ordered combination of faults, that may expose a bug. */
 type Pattern = readonly [name: string, weight: number];
@@ -58,38 +61,87 @@ function patternsOf({ choice, gap }: ScheduleStep, earlier: readonly TimedFault[
 
 const spanName = ({ name }: FaultChoice): string => `${name} spans`;
 
-/** Counts how often each pattern was tried. Every attempt lowers the estimated chance that the pattern exposes a bug. */
+const settingsKey = ({ settings = {} }: Variant): string => JSON.stringify(settings);
+
+/** Counts how often each pattern was tried. Single faults are counted separately for each combination of settings. */
+export class PatternCounts {
+  readonly #combinations = new Map<string, number>();
+  readonly #singles = new Map<string, Map<string, number>>();
+  /** The names of the faults that some run did not apply. */
+  readonly #missed = new Set<string>();
+
+  /**
+   * Counts the attempts of a conclusive run. If a fault was not applied, usually because its members were still down, its
+   * first miss counts only for its combinations, so the fault is retried in another one.
+   */
+  addRun(schedule: FaultSchedule, seen: RunFindings): void {
+    if (!seen.conclusive && seen.broken.length === 0) return;
+    schedule.faults.forEach((fault, index) => {
+      const { name } = fault.choice;
+      const isMissed = seen.faults[index]?.atMs === null;
+      if (isMissed && !seen.conclusive) return;
+      this.#addCombinations(fault, schedule.faults.slice(0, index));
+      if (!isMissed || this.#missed.has(name)) this.#addSingle(name, settingsKey(schedule));
+      if (isMissed) this.#missed.add(name);
+    });
+  }
+
+  addFault(fault: TimedFault, earlier: readonly TimedFault[], settings: string): void {
+    this.#addCombinations(fault, earlier);
+    this.#addSingle(fault.choice.name, settings);
+  }
+
+  countOf(name: string, settings: string): number {
+    return this.#combinations.get(name) ?? this.#singles.get(settings)?.get(name) ?? 0;
+  }
+
+  #addCombinations(fault: TimedFault, earlier: readonly TimedFault[]): void {
+    for (const name of patternsOf(fault, earlier, openSpanOf(earlier, fault.atMs)).keys()) {
+      if (name !== fault.choice.name) increment(this.#combinations, name);
+    }
+    if (fault.spans) increment(this.#combinations, spanName(fault.choice));
+  }
+
+  #addSingle(name: string, settings: string): void {
+    const counts = this.#singles.get(settings) ?? new Map<string, number>();
+    increment(counts, name);
+    this.#singles.set(settings, counts);
+  }
+}
+
+function increment(counts: Map<string, number>, name: string): void {
+  counts.set(name, (counts.get(name) ?? 0) + 1);
+}
+
+interface EarlierAttempts {
+  readonly patterns: PatternCounts;
+  readonly running: readonly FaultSchedule[];
+}
+
+/**
+ * Estimates the chance that a pattern exposes a bug in a new schedule. Every attempt lowers that chance. The runs in
+ * progress count as attempts, so that concurrent runs try different patterns.
+ */
 export class Attempts {
-  readonly #counts = new Map<string, number>();
+  readonly #finished: PatternCounts;
+  /** The attempts of the runs in progress and of the new schedule. */
+  readonly #planned = new PatternCounts();
+  readonly #settings: string;
   /** The faults that are most often nested in others. */
   readonly #likely: readonly FaultChoice[];
 
-  /**
-   * Counts the attempts in conclusive runs. If a fault was not applied, usually because its members were still down, its
-   * first miss counts only for its combinations, so the fault is retried in another one.
-   *
-   * @param variant Single faults that were tried with other settings do not count.
-   */
-  constructor({ runs }: Pick<SearchHistory, "runs">, variant: Variant, choices: readonly FaultChoice[]) {
+  constructor({ patterns, running }: EarlierAttempts, variant: Variant, choices: readonly FaultChoice[]) {
+    this.#finished = patterns;
+    this.#settings = settingsKey(variant);
     this.#likely = choices.filter(({ rank, forgets }) => rank < 1 && !forgets);
-    const missed = new Set<string>();
-    for (const { schedule, seen } of runs.filter(({ seen }) => seen.conclusive || seen.broken.length > 0)) {
-      const isOtherNetwork = JSON.stringify(schedule.settings) !== JSON.stringify(variant.settings);
-      schedule.faults.forEach((fault, index) => {
-        const { name } = fault.choice;
-        const isMissed = seen.faults[index]?.atMs === null;
-        if (isMissed && !seen.conclusive) return;
-        this.add(fault, schedule.faults.slice(0, index));
-        if (isMissed && !missed.has(name)) this.#change(name, -1);
-        else if (isOtherNetwork) this.#change(name, -1);
-        if (isMissed) missed.add(name);
-      });
+    for (const schedule of running) {
+      for (const [index, fault] of schedule.faults.entries())
+        this.#planned.addFault(fault, schedule.faults.slice(0, index), settingsKey(schedule));
     }
   }
 
   add(fault: TimedFault, earlier: readonly TimedFault[]): void {
-    for (const name of patternsOf(fault, earlier, openSpanOf(earlier, fault.atMs)).keys()) this.#change(name, 1);
-    if (fault.spans) this.#change(spanName(fault.choice), 1);
+    this.#planned.addFault(fault, earlier, this.#settings);
   }
 
   chanceOf(step: ScheduleStep, earlier: readonly TimedFault[], span: TimedFault | undefined): number {
@@ -113,10 +165,8 @@ export class Attempts {
   }
 
   #discount(name: string): number {
-    return weights.retry ** (this.#counts.get(name) ?? 0);
-  }
-
-  #change(name: string, by: number): void {
-    this.#counts.set(name, (this.#counts.get(name) ?? 0) + by);
+    const count = this.#finished.countOf(name, this.#settings) + this.#planned.countOf(name, this.#settings);
+    if (count <= maxExponentialAttempts) return weights.retry ** count;
+    return ((weights.retry * maxExponentialAttempts) / count) ** maxExponentialAttempts;
   }
 }

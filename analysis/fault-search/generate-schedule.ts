@@ -16,8 +16,8 @@ export function generateSchedule(plan: SearchPlan, history: SearchHistory, rando
   if (variant.hasActions && plan.upgrade !== undefined)
     return generateUpgradeSchedule(plan, draw, { upgrade: plan.upgrade, history, choices, random });
   const crashPoints =
-    plan.hasCrashPoints && isCrashPointRun(history.runs.length) ? crashPointChoices(choices, history) : [];
-  const isSurveyed = plan.hasCrashPoints && (history.runs.length === 0 || crashPoints.length > 0);
+    plan.hasCrashPoints && isCrashPointRun(history.schedules.length) ? crashPointChoices(choices, history) : [];
+  const isSurveyed = plan.hasCrashPoints && (history.schedules.length === 0 || crashPoints.length > 0);
   const faultsOfRun = crashPoints.length > 0 ? { choices: crashPoints, atOnce: 1 } : { choices };
   const builder = new ScheduleBuilder({ ...plan, ...faultsOfRun }, variant, history, random);
   if (isSurveyed) builder.addSurvey(surveyChoices(choices));
@@ -30,7 +30,7 @@ export function generateSchedule(plan: SearchPlan, history: SearchHistory, rando
 function withinBudget(faults: TimedFault[], { forMs, recoverMs }: SearchPlan, history: SearchHistory): TimedFault[] {
   const leftMs = forMs - history.spentMs - history.overheadMs;
   const late = faults.findIndex((fault) => measureDurationMs([fault], history, recoverMs) > leftMs);
-  return late === -1 || history.runs.length === 0 ? faults : faults.slice(0, late);
+  return late === -1 || history.schedules.length === 0 ? faults : faults.slice(0, late);
 }
 
 /** Returns a duration for the measure phase that is long enough to observe the recovery from all faults and actions. */

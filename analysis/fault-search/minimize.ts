@@ -7,10 +7,18 @@ import {
   type ReproductionCount,
   type ScheduledRun,
   type SearchHistory,
-  type SearchRun,
 } from "./history.ts";
 import type { SearchPlan } from "./plan.ts";
-import { type FaultSchedule, firstFaultAtMs, type TimedFault } from "./schedule.ts";
+import {
+  type Candidate,
+  candidatesOf,
+  maxInconclusiveRuns,
+  type ReproductionRule,
+  type RunRequest,
+  reproductionRules,
+  sampleRunCount,
+} from "./reproduction.ts";
+import { type FaultSchedule, firstFaultAtMs, scheduleKey, type TimedFault } from "./schedule.ts";
 import { erasesData, startsLate } from "./schedule-builder.ts";
 import {
   variationRemovals,
@@ -25,62 +33,14 @@ import { suspectSequences } from "./suspects.ts";
 import { upgradeMeasureMs } from "./upgrade-schedule.ts";
 
 /**
- * A generator that yields the schedules to run, one at a time, and receives the result of each run before it yields the
- * next.
+ * A generator that yields the runs that it is waiting for. It is resumed whenever any run ends, and reads the results
+ * from the history.
  */
-export type SearchSteps<Result> = Generator<FaultSchedule, Result, SearchRun>;
-
-/** A failure that the search found, and the smallest schedule that still reproduces it. */
-export interface SearchFinding {
-  readonly what: string;
-  readonly text: string;
-  readonly schedule: FaultSchedule;
-  /** The number of runs of this schedule, and how many of them reproduced the failure. */
-  readonly counted: ReproductionCount;
-  /**
-   * The ID of the last run of this schedule that reproduced the failure, or of a run of another schedule if there is
-   * none.
-   */
-  readonly run: string;
-  /** The runs of the schedule against the control. Any kind of failure counts. */
-  readonly control?: ReproductionCount;
-  /** The same for each version alone, if the schedule has an upgrade. */
-  readonly alone?: Readonly<Record<"old" | "new", ReproductionCount>>;
-}
+type SearchSteps<Result> = Generator<readonly RunRequest[], Result, void>;
 
 type Simplification = (schedule: FaultSchedule) => FaultSchedule;
 
-/** The criterion for reproducing a failure: at most `misses` of `runs` runs may pass. */
-interface ReproductionRule {
-  readonly runs: number;
-  readonly misses: number;
-  /**
-   * The number of inconclusive runs after which the schedule counts as not reproducing the failure. Defaults to
-   * {@link maxInconclusiveRuns}.
-   */
-  readonly untold?: number;
-}
-
-/**
- * The number of runs that are used to estimate the reproduction rate of the final schedule, even for a rare finding.
- */
-const sampleRunCount = 8;
-const reproductionRules = {
-  /** For schedules whose reproduction rate is unknown. */
-  likely: { runs: 3, misses: 1 },
-  /** For simplifications of a schedule that reproduced the failure every time. */
-  always: { runs: 3, misses: 0 },
-  /** For the final schedule, which must reproduce the failure reliably for the user. */
-  surely: { runs: sampleRunCount, misses: 0 },
-  /** For a schedule that repeats faults that are known to cause the failure. */
-  again: { runs: 2, misses: 1 },
-  /** For a schedule that has failed once, which gets one more conclusive run. */
-  twice: { runs: 2, misses: 0 },
-} as const satisfies Readonly<Record<string, ReproductionRule>>;
-
 const attemptsPerSuspect = 3;
-/** The number of inconclusive runs after which a schedule is abandoned. */
-const maxInconclusiveRuns = 3;
 /**
  * The acceptable fraction of runs that miss the finding. Faults are repeated within a run to reach it, up to
  * {@link maxRepetitions} times.
@@ -102,43 +62,67 @@ export class ScheduleMinimizer {
   readonly #findingKind: string;
   readonly #plan: SearchPlan;
   readonly #history: SearchHistory;
-  /** The total search time at which this minimization must stop. */
-  #untilMs: number;
-  readonly #report: (finding: SearchFinding) => void;
+  /** The time of one slot that is left to other findings. */
+  #reservedMs: number;
+  #slots: number;
   /** How long a run continues after its last fault. */
   readonly #recoveryMs: number;
   /** The smallest schedule that is known to reproduce the failure. */
-  #best: FaultSchedule | undefined;
+  #best: FaultSchedule;
+  readonly #validity = new Map<string, boolean>();
+  readonly #steps: SearchSteps<void>;
+  /** The runs that the minimization is waiting for, the most urgent first. Empty once it is finished. */
+  requests: readonly RunRequest[];
 
-  constructor(what: string, plan: SearchPlan, history: SearchHistory, report: (finding: SearchFinding) => void) {
+  /** @param failingRun A run in which the failure was observed */
+  constructor(what: string, failingRun: ScheduledRun, plan: SearchPlan, history: SearchHistory, slots: number) {
     this.#findingKind = what;
     this.#plan = plan;
     this.#history = history;
-    // A quarter of the remaining time is reserved for other findings.
-    this.#untilMs = history.spentMs + (plan.forMs - history.spentMs) * 0.75;
-    this.#report = report;
+    this.#slots = slots;
+    this.#reservedMs = (plan.forMs - history.spentMs) / 4;
     this.#recoveryMs = isDetectedImmediately(what) ? Math.min(shortRecoveryMs, plan.recoverMs) : plan.recoverMs;
+    this.#best = failingRun.schedule;
+    this.#steps = this.#minimize(failingRun);
+    this.requests = this.#steps.next().value ?? [];
   }
 
-  /**
-   * Searches for the fewest and shortest faults that still reproduce the failure.
-   *
-   * @param failingRun The run in which the failure was first observed
-   */
-  *minimize(failingRun: ScheduledRun): SearchSteps<void> {
-    this.#setBest(failingRun.schedule);
+  get isFinished(): boolean {
+    return this.requests.length === 0;
+  }
+
+  /** The best schedule so far. The schedule being tried is never larger, and is preferred while it always fails. */
+  get schedule(): FaultSchedule {
+    const tried = this.requests[0]?.schedule ?? this.#best;
+    const { broke, of } = this.#countOf(tried);
+    return broke > 0 && broke === of ? tried : this.#best;
+  }
+
+  /** Continues after a run has been added to the history. */
+  advance(run: ScheduledRun, slots: number): void {
+    this.#slots = slots;
+    this.requests = this.#steps.next().value ?? [];
+    if (!this.isFinished || !hasFinding(run, this.#findingKind)) return;
+    // Runs can still be in progress when the time is up. Their schedules replace one that was never reproduced.
+    const isSmaller = run.schedule.faults.length < this.#best.faults.length;
+    const { broke, of } = this.#countOf(this.#best);
+    if (isSmaller && broke < 2 && of < sampleRunCount) this.#best = run.schedule;
+  }
+
+  /** Searches for the fewest and shortest faults that still reproduce the failure. */
+  *#minimize(failingRun: ScheduledRun): SearchSteps<void> {
     const cause = yield* this.#findCause(failingRun);
     if (cause === undefined) {
-      yield* this.#countRuns(this.#best ?? failingRun.schedule);
+      yield* this.#countRuns(this.#best);
       return;
     }
     const fewest = yield* this.#withFewerFaults(cause);
-    this.#setBest(fewest);
+    this.#best = fewest;
     // A failure often needs its crash points, so they are not removed together with the other simplifications.
-    const plain = yield* this.#trySimplification(fewest, withoutCrashPoints);
-    this.#setBest(plain);
+    const plain = yield* this.#trySimplifications(fewest, [withoutCrashPoints]);
+    this.#best = plain;
     const best = yield* this.#simplified(plain);
-    this.#setBest(best);
+    this.#best = best;
     yield* this.#countRuns((yield* this.#anchored(best)) ?? (yield* this.#ensureReliable(best)));
   }
 
@@ -148,9 +132,11 @@ export class ScheduleMinimizer {
     // An upgrade is a likelier cause than any of the faults around it.
     if (none.upgrade !== undefined && (yield* this.#reproduces(none, reproductionRules.always))) return none;
     const narrowed = yield* this.#narrowDown(failingRun);
-    if (yield* this.#reproduces(none, reproductionRules.always)) return none;
+    const shortest = (narrowed.at(-1) ?? failingRun).schedule;
+    const later = candidatesOf([shortest, ...this.#removals(shortest, Math.ceil(shortest.faults.length / 2))], 2);
+    if (yield* this.#reproduces(none, reproductionRules.always, later)) return none;
     for (const { schedule } of narrowed.toReversed()) {
-      if (yield* this.#reproduces(schedule, reproductionRules.likely)) return schedule;
+      if (yield* this.#reproduces(schedule, reproductionRules.likely, later)) return schedule;
       const repeated = this.#withRepetitions(schedule, maxRepetitions);
       if (repeated !== undefined && (yield* this.#reproduces(repeated, reproductionRules.likely))) return repeated;
     }
@@ -173,15 +159,26 @@ export class ScheduleMinimizer {
     // Shortened spans make the runs faster, but the failure may need a long fault, so the last attempt has both forms.
     const tight = suspects.map((faults) => withTightSpans(faults, this.#history));
     for (let attempts = 1; attempts <= attemptsPerSuspect; attempts += 1) {
-      for (const faults of attempts < attemptsPerSuspect ? tight : [...tight, ...suspects]) {
-        const schedule = this.#excerptOf(faults, failingRun);
-        const afterBothMs = this.#spentAfter(failingRun.schedule, 1) + schedule.measureMs + this.#history.overheadMs;
-        if (attempts > 1 || afterBothMs > this.#untilMs) {
-          yield* this.#reproduces(failingRun.schedule, reproductionRules.twice);
+      const sequences = attempts < attemptsPerSuspect ? tight : [...tight, ...suspects];
+      const schedules = sequences.map((faults) => this.#excerptOf(faults, failingRun));
+      const later = [
+        ...candidatesOf(schedules, attempts),
+        ...candidatesOf([failingRun.schedule], reproductionRules.twice.runs),
+        ...candidatesOf([this.#excerptOf([], failingRun)], 1),
+        ...candidatesOf(schedules, Math.min(attempts + 1, attemptsPerSuspect)),
+      ];
+      for (const schedule of schedules) {
+        const afterBothMs =
+          this.#history.spentAfter(failingRun.schedule) + schedule.measureMs + this.#history.overheadMs;
+        if (attempts > 1 || (this.#slots === 1 && afterBothMs > this.#untilMs)) {
+          yield* this.#reproduces(failingRun.schedule, reproductionRules.twice, later);
         }
-        if (!(yield* this.#reproduces(schedule, { runs: attempts, misses: attempts - 1, untold: attempts }))) continue;
-        this.#setBest(schedule);
-        return [failingRun, ...(yield* this.#narrowDown(this.#lastFailure(schedule) as ScheduledRun))];
+        yield* this.#reproduces(schedule, { runs: attempts, misses: attempts - 1, untold: attempts }, later);
+        // A later suspect may have failed in another slot.
+        const [failed] = schedules.flatMap((one) => this.#history.lastFailure(one, this.#findingKind) ?? []);
+        if (failed === undefined) continue;
+        this.#best = failed.schedule;
+        return [failingRun, ...(yield* this.#narrowDown(failed))];
       }
     }
     return [failingRun];
@@ -193,16 +190,34 @@ export class ScheduleMinimizer {
     for (let size = Math.ceil(from.faults.length / 2); size > 0; size = size === 1 ? 0 : Math.ceil(size / 2)) {
       for (let first = best.faults.length - size; first >= 0 && best.faults.length > 1; first -= size) {
         const fewer = this.#scheduleOf(best.faults.toSpliced(first, size), best);
-        if (fewer.faults.length > 0 && (yield* this.#reproduces(fewer, reproductionRules.likely))) best = fewer;
+        const later = candidatesOf(
+          [...this.#removals(best, size), ...this.#removals(best, 1), this.#simplest(best)],
+          2,
+        );
+        if (fewer.faults.length > 0 && (yield* this.#reproduces(fewer, reproductionRules.likely, later))) best = fewer;
       }
     }
     return best;
   }
 
-  /** Returns the simplified schedule if it still reproduces the failure, and otherwise the original. */
-  *#trySimplification(from: FaultSchedule, step: Simplification): SearchSteps<FaultSchedule> {
-    const next = step(from);
-    return !isSameSchedule(next, from) && (yield* this.#reproduces(next, this.#ruleAfter(from))) ? next : from;
+  /** Returns the schedules that lack `size` consecutive faults and still have a fault, starting from the end. */
+  #removals(from: FaultSchedule, size: number): FaultSchedule[] {
+    const { faults } = from;
+    const length = size < faults.length ? Math.floor(faults.length / size) : 0;
+    return Array.from({ length }, (_, index) => this.#scheduleOf(faults.toSpliced(-(index + 1) * size, size), from));
+  }
+
+  /** Tries simplifications in turn, and keeps those that preserve the failure. */
+  *#trySimplifications(from: FaultSchedule, steps: readonly Simplification[]): SearchSteps<FaultSchedule> {
+    let best = from;
+    for (const [index, step] of steps.entries()) {
+      const next = step(best);
+      if (isSameSchedule(next, best)) continue;
+      // The following steps continue from one of these two schedules.
+      const following = steps.slice(index + 1).flatMap((other) => [other(next), other(best)]);
+      if (yield* this.#reproduces(next, this.#ruleAfter(best), candidatesOf(following, 1))) best = next;
+    }
+    return best;
   }
 
   /** Returns the simplifications other than removing faults. */
@@ -237,10 +252,14 @@ export class ScheduleMinimizer {
    * preserve it.
    */
   *#simplified(from: FaultSchedule): SearchSteps<FaultSchedule> {
-    if (yield* this.#reproduces(this.#simplest(from), this.#ruleAfter(from))) return this.#simplest(from);
-    let best = from;
-    for (const step of this.#simplifications(from)) best = yield* this.#trySimplification(best, step);
-    return best;
+    const simplest = this.#simplest(from);
+    const steps = this.#simplifications(from);
+    const later = candidatesOf(
+      steps.map((step) => step(from)),
+      1,
+    );
+    if (yield* this.#reproduces(simplest, this.#ruleAfter(from), later)) return simplest;
+    return yield* this.#trySimplifications(from, steps);
   }
 
   /** Returns the schedule with events in place of times, if it reproduces the failure in that form. */
@@ -266,16 +285,15 @@ export class ScheduleMinimizer {
     );
     if (repeated === undefined) return from;
     // These runs take priority over the search for other findings.
-    this.#untilMs = Math.min(
-      this.#plan.forMs,
-      Math.max(this.#untilMs, this.#spentAfter(repeated, reproductionRules.again.runs)),
-    );
+    const leftMs = this.#plan.forMs - this.#spentAfter(repeated, reproductionRules.again.runs);
+    this.#reservedMs = Math.min(this.#reservedMs, leftMs);
     return (yield* this.#reproduces(repeated, reproductionRules.again)) ? repeated : from;
   }
 
   *#countRuns(schedule: FaultSchedule): SearchSteps<void> {
-    this.#setBest(schedule);
-    while (this.#countOf(schedule).of < sampleRunCount && (yield* this.#runOnce(schedule)));
+    this.#best = schedule;
+    while (this.#countOf(schedule).of < sampleRunCount && this.#canRun(schedule))
+      yield [{ schedule, runs: sampleRunCount - this.#countOf(schedule).of }];
   }
 
   #withRepetitions({ faults, ...others }: FaultSchedule, times: number): FaultSchedule | undefined {
@@ -323,55 +341,47 @@ export class ScheduleMinimizer {
     return broke === of ? reproductionRules.always : reproductionRules.likely;
   }
 
-  *#reproduces(schedule: FaultSchedule, { runs, misses, untold }: ReproductionRule): SearchSteps<boolean> {
+  /** @param later The schedules that free slots can run in the meantime */
+  *#reproduces(
+    schedule: FaultSchedule,
+    rule: ReproductionRule,
+    later: readonly Candidate[] = [],
+  ): SearchSteps<boolean> {
+    const { runs, misses, untold } = rule;
     for (;;) {
       const { broke, of } = this.#countOf(schedule);
       if (of - broke > misses) return false;
       if (broke >= runs - misses) return true;
-      if (!(yield* this.#runOnce(schedule, untold))) return false;
+      if (!this.#canRun(schedule, untold)) return false;
+      const speculative = [...later, { schedule, total: runs }].flatMap((one) => this.#speculativeRequest(one) ?? []);
+      yield [{ schedule, runs: runs - misses - broke }, ...speculative];
     }
   }
 
-  /** Runs a schedule once more. Returns false if it is invalid, the time is up, or too many runs were inconclusive. */
-  *#runOnce(schedule: FaultSchedule, untold = maxInconclusiveRuns): SearchSteps<boolean> {
-    if (this.#spentAfter(schedule, 1) > this.#untilMs || this.#countOf(schedule).inconclusive >= untold) return false;
-    if (!this.#plan.allows(schedule.faults, schedule)) return false;
-    this.#history.add(schedule, yield schedule);
-    const { broke, of } = this.#countOf(schedule);
-    // The schedule being tried is never larger than the best one so far.
-    this.#reportFinding(broke > 0 && broke === of ? schedule : (this.#best ?? schedule));
-    return true;
+  #speculativeRequest({ schedule, total }: Candidate): RunRequest | undefined {
+    const runs = total - this.#countOf(schedule).of;
+    return runs > 0 && this.#canRun(schedule, total) ? { schedule, runs, isSpeculative: true } : undefined;
   }
 
-  /** Estimates the total search time after additional runs of a schedule. */
-  #spentAfter({ measureMs }: FaultSchedule, runs: number): number {
-    return this.#history.spentMs + runs * (measureMs + this.#history.overheadMs);
+  /** Returns false if a schedule is invalid, the time is up, or too many of its runs were inconclusive. */
+  #canRun(schedule: FaultSchedule, untold = maxInconclusiveRuns): boolean {
+    if (this.#spentAfter(schedule, 1) > this.#untilMs || this.#countOf(schedule).inconclusive >= untold) return false;
+    const isValid = this.#validity.get(scheduleKey(schedule)) ?? this.#plan.allows(schedule.faults, schedule);
+    this.#validity.set(scheduleKey(schedule), isValid);
+    return isValid;
+  }
+
+  /** The elapsed time of the search at which this minimization must stop. */
+  get #untilMs(): number {
+    return this.#plan.forMs - Math.max(0, this.#reservedMs) / this.#slots;
+  }
+
+  /** Estimates the elapsed time of the search after additional runs of a schedule in all slots. */
+  #spentAfter(schedule: FaultSchedule, runs: number): number {
+    return this.#history.spentAfter(schedule, Math.ceil(runs / this.#slots));
   }
 
   #countOf(schedule: FaultSchedule): ReproductionCount {
     return this.#history.count(schedule, this.#findingKind);
-  }
-
-  #setBest(schedule: FaultSchedule): void {
-    this.#best = schedule;
-    this.#reportFinding(schedule);
-  }
-
-  /** Returns the last run of a schedule that had the finding, or else the last run of any schedule that had it. */
-  #lastFailure(schedule: FaultSchedule): ScheduledRun | undefined {
-    const broken = this.#history.runs.filter((tried) => hasFinding(tried, this.#findingKind));
-    return broken.findLast((tried) => isSameSchedule(tried.schedule, schedule)) ?? broken.at(-1);
-  }
-
-  #reportFinding(schedule: FaultSchedule): void {
-    const clearest = this.#lastFailure(schedule);
-    const text = clearest?.seen.broken.find(({ what }) => what === this.#findingKind)?.text ?? "";
-    this.#report({
-      what: this.#findingKind,
-      text,
-      schedule,
-      counted: this.#countOf(schedule),
-      run: clearest?.run ?? "",
-    });
   }
 }

@@ -5,7 +5,15 @@ import { plural } from "../report/format.ts";
 import type { Section } from "../report/html/document.ts";
 import { emptyHtml, type Html, html, htmlMatrix, htmlTable } from "../report/html/markup.ts";
 import { countFaultPairs, faultCoverageOf, ruledOutText, settingCoverageOf } from "./coverage.ts";
-import { confidenceText, findingTitle, formatReproductionRate, inconclusiveText } from "./text.ts";
+import {
+  confidenceText,
+  findingTitle,
+  formatReproductionRate,
+  inconclusiveText,
+  otherFailureText,
+  type ReportedFinding,
+  reportedFindings,
+} from "./text.ts";
 import { faultTimelineFigure } from "./timeline.ts";
 
 /**
@@ -18,11 +26,13 @@ export function faultSearchSections(
   summaries: ReadonlyMap<string, Summary>,
   linkTo: (run: string) => string,
 ): Section[] {
-  const { found = [] } = record;
-  const finding = (one: Found): Html => {
+  const found = reportedFindings(record);
+  const otherFailure = (other: Found): Html =>
+    html`<p>${otherFailureText(other)}. <a href="${linkTo(other.run)}">Its clearest run</a>.</p>`;
+  const finding = (one: ReportedFinding): Html => {
     const summary = summaries.get(one.run);
     return html`<h3>${findingTitle(one.what)}</h3>
-<p>${formatReproductionRate(one)}: ${one.faults}. ${one.text}. <a href="${linkTo(one.run)}">Its clearest run</a>. <code>orrery run ${one.file}</code> reproduces it.</p>
+<p>${formatReproductionRate(one)}: ${one.faults}. ${one.text}. <a href="${linkTo(one.run)}">Its clearest run</a>. <code>orrery run ${one.file}</code> reproduces it.</p>${one.others.map(otherFailure)}
 ${summary === undefined ? emptyHtml : faultTimelineFigure(summary, `timeline-${one.what}`)}`;
   };
   const settings = settingCoverageOf(record);

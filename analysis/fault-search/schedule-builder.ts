@@ -6,8 +6,11 @@ import type { SearchPlan } from "./plan.ts";
 import { faultTimings, firstFaultAtMs, openSpanOf, type TimedFault, toTenths, type Variant } from "./schedule.ts";
 import { hasUntriedValue, pick } from "./variants.ts";
 
-/** The latest start time of a fault. The first run of a network is short, because most bugs need only one or two faults. */
-const lastFaultAtMs = { first: 30_000, newValue: 55_000, usual: 110_000 };
+/**
+ * The latest start time of a fault. The first run of a network is short, because most bugs need only one or two faults.
+ * Concurrent runs are shorter than usual, because a finding has to wait for their slots.
+ */
+const lastFaultAtMs = { first: 30_000, newValue: 55_000, concurrent: 70_000, usual: 110_000 };
 /**
  * Returns the fault durations to choose from, the shortest first. Each side of a partition of twins needs time to
  * finalize a block.
@@ -82,10 +85,15 @@ export class ScheduleBuilder {
   }
 
   build(): TimedFault[] {
-    const laterRun = hasUntriedValue(this.#variant, this.#history) ? "newValue" : "usual";
-    const run = this.#history.runs.length === 0 ? "first" : laterRun;
+    const run = this.#kindOfRun();
     const lastAtMs = lastFaultAtMs[run] * this.#history.slowdown + (this.#survey?.forMs ?? 0);
-    return this.buildUntil(lastAtMs, run === "usual");
+    return this.buildUntil(lastAtMs, run === "usual" || run === "concurrent");
+  }
+
+  #kindOfRun(): keyof typeof lastFaultAtMs {
+    if (this.#history.schedules.length === 0) return "first";
+    if (hasUntriedValue(this.#variant, this.#history)) return "newValue";
+    return this.#history.running.length > 0 ? "concurrent" : "usual";
   }
 
   /** Adds faults that start by `lastAtMs`. */

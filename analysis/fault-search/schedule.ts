@@ -180,16 +180,20 @@ export function scheduleSettings(schedule: FaultSchedule, base: BaseExperiment):
 export const networkKey = ({ members, settings, isControl, alone }: Variant): string =>
   JSON.stringify([members, settings, isControl, alone]);
 
+const scheduleKeys = new WeakMap<FaultSchedule, string>();
+
 /** Returns a key that identifies a schedule. The duration of the run is omitted, because it follows from the faults. */
-export const scheduleKey = ({ faults, load, repeat, ...variant }: FaultSchedule): string =>
-  JSON.stringify([
-    faults.map((fault) => writtenFault(fault)),
-    load,
-    repeat?.times,
-    variant.hasActions,
-    variant.upgrade,
-    networkKey(variant),
-  ]);
+export function scheduleKey(schedule: FaultSchedule): string {
+  const known = scheduleKeys.get(schedule);
+  if (known !== undefined) return known;
+  const { faults, load, repeat, hasActions, upgrade, alone } = schedule;
+  const written = faults.map((fault) => writtenFault(fault));
+  // A version that runs alone is not upgraded, so the variation has no effect.
+  const variation = alone === undefined ? upgrade : undefined;
+  const key = JSON.stringify([written, load, repeat?.times, hasActions, variation, networkKey(schedule)]);
+  scheduleKeys.set(schedule, key);
+  return key;
+}
 
 function describeFault({ choice, atMs, forMs, anchors, ordinal }: TimedFault, isRelative: boolean): string {
   const name = ordinal === undefined ? choice.name : choice.name.replace(/^\S+ \S+/, `$& ${ordinal}`);

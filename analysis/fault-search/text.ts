@@ -12,16 +12,37 @@ export function findingTitle(what: string): string {
   return (name.charAt(0).toUpperCase() + name.slice(1)).replaceAll("-", " ");
 }
 
+/** A finding as it is reported, with the other kinds of failure that its schedule causes. */
+export interface ReportedFinding extends Found {
+  readonly others: readonly Found[];
+}
+
+/** Lists one finding for each schedule. */
+export const reportedFindings = ({ found = [] }: Pick<StudyRecord, "found">): ReportedFinding[] =>
+  found
+    .filter(({ sameScheduleAs }) => sameScheduleAs === undefined)
+    .map((one) => ({ ...one, others: found.filter(({ sameScheduleAs }) => sameScheduleAs === one.what) }));
+
+/** Returns a title such as `Lost writes (also stale reads)`. */
+export function reportedTitle({ what, others }: ReportedFinding): string {
+  const names = others.map((other) => findingTitle(other.what).toLowerCase());
+  return `${findingTitle(what)}${names.length === 0 ? "" : ` (also ${names.join(", ")})`}`;
+}
+
+/** Describes a further kind of failure of a finding's schedule. */
+export const otherFailureText = ({ what, broke, of, text }: Found): string =>
+  `Also ${findingTitle(what).toLowerCase()} ${formatReproductionRate({ broke, of })}: ${text}`;
+
 /** Summarizes the result of a fault search in one sentence. */
 export function faultSearchHeadline(record: StudyRecord): string {
-  const { found = [] } = record;
+  const found = reportedFindings(record);
   const runs = searchRunsOf(record);
   const tried = faultCoverageOf(record);
   const acted = tried.reduce((sum, fault) => sum + fault.acted, 0);
   const inconclusive = runs.filter(({ seen }) => seen?.conclusive !== true && (seen?.broken.length ?? 0) === 0).length;
   const invalid = inconclusive === 0 ? "" : `; ${inconclusive} inconclusive`;
   const effort = `${plural(acted, "fault")} in ${plural(runs.length, "run")}${invalid}`;
-  if (found.length > 0) return `${found.map(({ what }) => findingTitle(what)).join(", ")}: ${effort}.`;
+  if (found.length > 0) return `${found.map(reportedTitle).join(", ")}: ${effort}.`;
   const [first, ...others] = runs.map(({ seen }) => seen).filter(survived);
   if (first === undefined)
     return `No result: no fault took effect in a conclusive run (${plural(runs.length, "run")}${invalid}).`;
@@ -74,10 +95,11 @@ function controlText({ broke, of }: NonNullable<Found["control"]>): string {
 
 /** Renders the findings of a fault search for a terminal. If there are none, lists the faults that were tried. */
 export function renderFaultSearch(record: StudyRecord): string {
-  const { found = [] } = record;
+  const found = reportedFindings(record);
   const findings = found.flatMap((one) => [
     `  ${findingTitle(one.what)} ${formatReproductionRate(one)}: ${one.faults}`,
     `    ${one.text}`,
+    ...one.others.map((other) => `    ${otherFailureText(other)}`),
     `    orrery run ${one.file}`,
   ]);
   const tried = faultCoverageOf(record).map(

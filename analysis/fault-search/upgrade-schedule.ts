@@ -47,8 +47,8 @@ export function generateUpgradeSchedule(plan: SearchPlan, { variant, load }: Dra
   return { ...varied, faults, load, measureMs: upgradeMeasureMs(faults, varied.upgrade ?? {}, plan, history) };
 }
 
-const variationsIn = ({ runs }: SearchHistory): UpgradeVariation[] =>
-  runs.flatMap(({ schedule }) => schedule.upgrade ?? []);
+const variationsIn = ({ schedules }: SearchHistory): UpgradeVariation[] =>
+  schedules.flatMap(({ upgrade }) => upgrade ?? []);
 
 function drawVariation(names: readonly UpgradeVariationName[], drawing: Drawing): UpgradeVariation {
   const { upgrade, history, random } = drawing;
@@ -82,8 +82,11 @@ function drawVariation(names: readonly UpgradeVariationName[], drawing: Drawing)
 function drawCrashes(ordinals: readonly number[], { choices, history }: Drawing): MigrationCrash[] {
   const keyOf = ({ kind, call, file, when, nth }: MigrationCrash): string =>
     JSON.stringify([kind, call, file, when, nth]);
-  const tried = variationsIn(history).flatMap(({ crash = [] }) => crash.map(keyOf));
-  const attemptsOf = (point: MigrationCrash): number => tried.filter((key) => key === keyOf(point)).length;
+  const tried = Map.groupBy(
+    variationsIn(history).flatMap(({ crash = [] }) => crash),
+    keyOf,
+  );
+  const attemptsOf = (point: MigrationCrash): number => tried.get(keyOf(point))?.length ?? 0;
   const points = crashPointChoices(choices, history)
     .sort((one, other) => one.rank - other.rank)
     .flatMap(({ fault: { kind, crashAgain } }) => (crashAgain ? ({ kind, ...crashAgain } as MigrationCrash) : []));
@@ -100,7 +103,9 @@ export function upgradeMeasureMs(
   { upgrade, actionsEndMs = 0, recoverMs }: SearchPlan,
   history: SearchHistory,
 ): number {
-  const [first] = history.runs;
+  // The first schedule is repeated if the machine was busy.
+  const [written] = history.runs;
+  const first = written && (history.runsOf(written.schedule).find(({ wasBusy }) => !wasBusy) ?? written);
   if (first === undefined || upgrade === undefined) return actionsEndMs;
   const ends = first.seen.faults.filter(isUpgrade).map(({ atMs, backMs }) => (atMs === null ? null : backMs));
   // The first run shows when the upgrade ends, but not when its rules begin.

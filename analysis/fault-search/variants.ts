@@ -42,10 +42,10 @@ export function drawVariant(plan: SearchPlan, history: SearchHistory, random: ()
  * Every second run has the actions. An upgrade is in every run, except in a few for the faults that erase data. These need an
  * old version that does not halt, and come only after the upgrade has been survived, so that a pass covers it.
  */
-function includesActions({ actionsEndMs, upgrade, choices }: SearchPlan, { runs }: SearchHistory): boolean {
-  if (upgrade === undefined) return actionsEndMs !== undefined && runs.length % 2 === 1;
+function includesActions({ actionsEndMs, upgrade, choices }: SearchPlan, { runs, schedules }: SearchHistory): boolean {
+  if (upgrade === undefined) return actionsEndMs !== undefined && schedules.length % 2 === 1;
   const canOmit = !upgrade.isCoordinated && choices.some(({ forgets }) => forgets);
-  return !(canOmit && runs.length % 5 === 4 && runs.some(({ seen }) => survived(seen)));
+  return !(canOmit && schedules.length % 5 === 4 && runs.some(({ seen }) => survived(seen)));
 }
 
 /** Returns each value and each pair of values. */
@@ -55,10 +55,10 @@ function featuresOf(settings: Settings = {}): string[] {
 }
 
 /** Draws a value for each varied field. It prefers the values and pairs of values that were deployed least often. */
-function drawSettings({ vary = {}, allows }: SearchPlan, { runs }: SearchHistory, random: () => number) {
+function drawSettings({ vary = {}, allows }: SearchPlan, { schedules }: SearchHistory, random: () => number) {
   if (Object.keys(vary).length === 0) return undefined;
   const tried = Map.groupBy(
-    runs.flatMap(({ schedule }) => featuresOf(schedule.settings)),
+    schedules.flatMap(({ settings }) => featuresOf(settings)),
     String,
   );
   const noveltyOf = (settings: Settings): number =>
@@ -71,5 +71,5 @@ function drawSettings({ vary = {}, allows }: SearchPlan, { runs }: SearchHistory
 }
 
 /** Returns true if a variant has a value that no earlier run had. */
-export const hasUntriedValue = ({ settings = {} }: Variant, { runs }: SearchHistory): boolean =>
-  Object.entries(settings).some(([path, value]) => runs.every(({ schedule }) => schedule.settings?.[path] !== value));
+export const hasUntriedValue = ({ settings = {} }: Variant, { schedules }: SearchHistory): boolean =>
+  Object.entries(settings).some(([path, value]) => schedules.every((schedule) => schedule.settings?.[path] !== value));

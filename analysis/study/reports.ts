@@ -4,7 +4,7 @@ import type { Summary } from "../../schema/results/summary.ts";
 import type { StudyRecord } from "../../schema/study/record.ts";
 import { parseAxisValues } from "../../schema/study/search-range.ts";
 import { faultCoverageOf, ruledOutText } from "../fault-search/coverage.ts";
-import { findingTitle, formatReproductionRate } from "../fault-search/text.ts";
+import { formatReproductionRate, reportedFindings, reportedTitle } from "../fault-search/text.ts";
 import { csvRow } from "../report/csv.ts";
 import { renderSuites } from "../report/junit.ts";
 import { escapeMarkdown, markdownTable, summaryTable } from "../report/markdown.ts";
@@ -69,8 +69,8 @@ const searchTable = (record: StudyRecord): string =>
   record.found?.length
     ? markdownTable(
         ["broke", "how often", "faults", "experiment"],
-        record.found.map((one) =>
-          [findingTitle(one.what), formatReproductionRate(one), one.faults, one.file].map(escapeMarkdown),
+        reportedFindings(record).map((one) =>
+          [reportedTitle(one), formatReproductionRate(one), one.faults, one.file].map(escapeMarkdown),
         ),
       )
     : markdownTable(

@@ -1,19 +1,28 @@
 import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import { reproducerObjectives } from "../../analysis/fault-search/base-experiment.ts";
-import type { SearchFinding } from "../../analysis/fault-search/minimize.ts";
-import { renderReproducerFile } from "../../analysis/fault-search/reproducer-file.ts";
+import type { SearchFinding } from "../../analysis/fault-search/findings.ts";
+import type { SearchRun } from "../../analysis/fault-search/history.ts";
 import {
-  type BaseExperiment,
-  describeSchedule,
-  scheduleSettings,
-  type Variant,
-} from "../../analysis/fault-search/schedule.ts";
+  decodeProposal,
+  encodeProposal,
+  needsNewNetwork,
+  type Proposal,
+} from "../../analysis/fault-search/proposal.ts";
+import { renderReproducerFile } from "../../analysis/fault-search/reproducer-file.ts";
+import { type BaseExperiment, describeSchedule, scheduleSettings } from "../../analysis/fault-search/schedule.ts";
 import { FaultSearch } from "../../analysis/fault-search/search.ts";
 import { writeAtomically } from "../../analysis/write-atomically.ts";
+import { fileInputError } from "../../schema/errors.ts";
 import { violationName } from "../../schema/results/violation-names.ts";
 import type { LoadedStudy } from "../../schema/study/load.ts";
-import type { Found, RunMarks, StudyRecord, StudyRun } from "../../schema/study/record.ts";
+import {
+  type Found,
+  type RunMarks,
+  type StudyRecord,
+  type StudyRun,
+  startedRunsOf,
+} from "../../schema/study/record.ts";
 import { formatSeconds } from "../terminal/console.ts";
 import type { StudyDependencies } from "./recorded-runs.ts";
 import type { RunSource } from "./run-source.ts";
@@ -25,20 +34,37 @@ export const isFaultStudy = (study: LoadedStudy): study is FaultStudy => study.b
 /** Rebuilds the state of a fault search by replaying the runs in a study record. */
 export function restoreSearch(study: FaultStudy, { runs }: Pick<StudyRecord, "runs">): FaultSearch {
   const search = new FaultSearch(searchPlanOf(study));
-  for (const run of runs) search.add(toSearchRun(run));
+  for (const run of runs) search.ended(proposalOf(run), toSearchRun(run));
   return search;
 }
 
-const toSearchRun = ({ run, seen, tookMs }: StudyRun) => ({
-  run,
-  tookMs,
-  seen: seen ?? { conclusive: false, broken: [], faults: [] },
+const findingsOf = ({ seen }: StudyRun) => seen ?? { conclusive: false, broken: [], faults: [] };
+
+const toSearchRun = (run: StudyRun): SearchRun => ({
+  run: run.run,
+  tookMs: run.tookMs,
+  seen: findingsOf(run),
+  wasBusy: run.verdict === "invalid" && run.lackedCpu === true,
 });
 
-const marksOf = ({ isControl, upgrade, alone }: Variant = {}): RunMarks => ({
-  ...(isControl && { isControl }),
-  ...(upgrade && alone === undefined && { upgradeVariations: Object.keys(upgrade) }),
-});
+function marksOf(proposal: Proposal): RunMarks {
+  const { isControl, upgrade, alone } = proposal.schedule;
+  return {
+    ...(isControl && { isControl }),
+    ...(upgrade && alone === undefined && { upgradeVariations: Object.keys(upgrade) }),
+    proposal: encodeProposal(proposal),
+  };
+}
+
+/** Records of earlier versions have no proposals, but they also have another digest, and are never resumed. */
+function proposalOf({ proposal }: RunMarks = {}): Proposal {
+  if (proposal !== undefined) return decodeProposal(proposal);
+  throw fileInputError(
+    "study.json",
+    "the search cannot resume, because a run has no proposal",
+    "Pass --restart to start a new search.",
+  );
+}
 
 const countOf = ({ broke = 0, of = 0 } = {}) => ({ broke, of });
 
@@ -62,21 +88,36 @@ export async function runSearch(
 ): Promise<StudyRecord> {
   const search = restoreSearch(study, initialRecord);
   const frame = baseExperimentOf(study);
+  // Other slots take new runs while these are being recovered.
+  for (const { marks } of startedRunsOf(initialRecord)) search.started(proposalOf(marks));
   const source: RunSource = {
     repeatsAfterError: true,
-    next({ number }, { running }) {
-      const { next, needsNewNetwork } = search;
-      if (next === undefined || number > 1 || running.length > 0) return undefined;
-      const settings = scheduleSettings(next, frame);
-      return { settings, label: describeSchedule(next), loadMs: next.measureMs, needsNewNetwork, marks: marksOf(next) };
+    next({ number, previous }, { slots }) {
+      const proposal = search.propose(slots);
+      if (proposal === undefined) return undefined;
+      const { schedule } = proposal;
+      // An interrupted command may have left a damaged network in the first slot.
+      const isInherited = number === 1 && initialRecord.wasDeployed === false;
+      return {
+        settings: scheduleSettings(schedule, frame),
+        label: describeSchedule(schedule),
+        loadMs: schedule.measureMs,
+        needsNewNetwork:
+          previous === undefined
+            ? isInherited
+            : needsNewNetwork(proposalOf(previous).schedule, findingsOf(previous), schedule),
+        marks: marksOf(proposal),
+      };
     },
-    async ended(_, run) {
+    started: ({ marks }) => search.started(proposalOf(marks)),
+    async ended({ marks }, run) {
+      search.ended(proposalOf(marks), run && toSearchRun(run));
       if (run === undefined) return {};
-      search.add(toSearchRun(run));
+      const { findings } = search;
       const found: Found[] = [];
-      for (const finding of search.findings.values()) {
+      for (const finding of findings.values()) {
         // A user's checker may report a kind with the name of a renamed one. That kind keeps its file.
-        const name = search.findings.has(violationName(finding.what)) ? finding.what : violationName(finding.what);
+        const name = findings.has(violationName(finding.what)) ? finding.what : violationName(finding.what);
         found.push(await writeFinding(finding, study, frame, { folder, name, file }));
       }
       return { found, ...(frame.upgrade && { upgradeVariations: [...frame.upgrade.variations] }) };
@@ -87,7 +128,7 @@ export async function runSearch(
 }
 
 async function writeFinding(
-  { what, text, run, schedule, counted, control, alone }: SearchFinding,
+  { what, text, run, schedule, counted, control, alone, sameScheduleAs }: SearchFinding,
   study: FaultStudy,
   frame: BaseExperiment,
   { folder, name, file }: { readonly folder: string; readonly name: string; readonly file: string },
@@ -101,6 +142,7 @@ async function writeFinding(
     faults: describeSchedule(schedule),
     broke: counted.broke,
     of: counted.of,
+    ...(sameScheduleAs !== undefined && { sameScheduleAs }),
     ...(study.break.control && { control: countOf(control) }),
     ...(frame.upgrade && {
       upgrade: {

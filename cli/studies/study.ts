@@ -52,7 +52,9 @@ const writtenRange = ({ text, from, to, ...range }: NonNullable<LoadedStudy["fin
 export function isStudyComplete(study: LoadedStudy, { runs, current }: StudyRecord): boolean {
   if (current !== null) return false;
   if (study.scenarios !== undefined) return remainingScenarios(scenarioPlanOf(study), runs).length === 0;
-  return (isFaultStudy(study) ? restoreSearch(study, { runs }).next : nextSettings(planOf(study), runs)) === undefined;
+  return (
+    (isFaultStudy(study) ? restoreSearch(study, { runs }).propose() : nextSettings(planOf(study), runs)) === undefined
+  );
 }
 
 const planOf = (study: LoadedStudy) => ({

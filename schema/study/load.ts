@@ -208,10 +208,10 @@ export function withoutFaults(study: LoadedStudy, omitted: readonly WrittenFault
 }
 
 /**
- * The version of the fault search algorithm. A search resumes by replaying its choices, so a search started by another
+ * The version of the fault search algorithm. A search resumes by replaying its runs, so a search started by another
  * version restarts from scratch.
  */
-const searchVersion = 7;
+const searchVersion = 8;
 /** The same for the part of the algorithm that varies upgrades. */
 const upgradeSearchVersion = 1;
 

@@ -40,6 +40,8 @@ const runMarksSchema = z.strictObject({
   isControl: z.literal(true).optional(),
   /** The ways in which the search varied the upgrade. Absent if the run had no upgrade. */
   upgradeVariations: z.array(z.string()).optional(),
+  /** The schedule of a run of a fault search, in an internal format from which the search resumes. */
+  proposal: z.string().optional(),
 });
 export type RunMarks = z.output<typeof runMarksSchema>;
 
@@ -103,6 +105,8 @@ const searchFindingSchema = z.strictObject({
   broke: z.int(),
   of: z.int(),
   file: z.string(),
+  /** The `what` of an earlier finding with the same schedule. Reports show the two as one finding. */
+  sameScheduleAs: z.string().optional(),
   /** The control failed in `broke` out of `of` conclusive runs of the same faults. Present if the study has a control. */
   control: controlCountSchema.optional(),
   /**

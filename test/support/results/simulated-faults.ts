@@ -27,10 +27,6 @@ export class SimulatedFaults {
   readonly #random: () => number;
   /** Returns true if the machine's CPU is saturated during the run with this zero-based index. */
   readonly #isBusy: (run: number) => boolean;
-  #isDamaged = false;
-  #settings: string | undefined;
-  /** The time needed to redeploy a damaged network before the next run. */
-  redeployMs = 0;
   /** The shortest time that a killed member needs to restart. */
   restartMs = 3_000;
   runs = 0;
@@ -62,11 +58,7 @@ export class SimulatedFaults {
         ...(window === null && { atMs: null }),
       })),
     };
-    const settings = JSON.stringify(variant.settings);
-    const deployMs = this.#isDamaged || settings !== this.#settings ? this.redeployMs : 0;
-    this.#settings = settings;
-    this.#isDamaged = broken.length > 0;
-    return { run: `run-${this.runs}`, seen: findings, tookMs: measureMs + 15_000 + deployMs };
+    return { run: `run-${this.runs}`, seen: findings, tookMs: measureMs + 15_000, wasBusy: !conclusive };
   }
 
   #executeFault({ choice, atMs, forMs }: TimedFault, offsetMs: number): ExecutedFault {

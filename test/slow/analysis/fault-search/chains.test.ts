@@ -7,6 +7,7 @@ import { experimentLoader, loadExperiment } from "../../../../schema/load.ts";
 import { faultChoices } from "../../../../schema/study/fault-choices.ts";
 import { twinPartitions } from "../../../../schema/study/twin-partitions.ts";
 import { SimulatedFaults, type Weakness } from "../../../support/results/simulated-faults.ts";
+import { completeSearch } from "../../../support/results/simulated-slots.ts";
 import { planFor } from "../../../support/search-plan.ts";
 
 const load = (settings: Record<string, string> = {}) => loadExperiment("examples/cometbft.yaml", settings);
@@ -15,9 +16,8 @@ const withTwins = (of: string) => ({ "network.twins": `{of: ${of}, share: [confi
 async function search(settings: Record<string, string>, weaknesses: Record<string, Weakness>, minutes: number) {
   const { experiment } = await load(settings);
   const choices = faultChoices(experiment);
-  const faultSearch = new FaultSearch(planFor(experiment, choices, minutes));
   const network = new SimulatedFaults(weaknesses, 1);
-  for (let next = faultSearch.next; next !== undefined; next = faultSearch.next) faultSearch.add(network.execute(next));
+  const { search: faultSearch } = completeSearch(network, planFor(experiment, choices, minutes));
   return {
     faultSearch,
     schedules: faultSearch.pastRuns.runs.map(({ schedule }) => schedule),
@@ -96,8 +96,9 @@ test("with a quorum_gap objective, a search keeps it, makes enclosing faults lon
   const { experiment } = load({});
   const plan = planFor(experiment, faultChoices(experiment, ["kill", "partition"]), 10);
   const search = new FaultSearch({ ...plan, quietMs: quietMsOf(experiment) });
-  search.add(new SimulatedFaults({}, 1).execute(search.next ?? expect.fail("no first run")));
-  const schedule = search.next ?? expect.fail("no second run");
+  const first = search.propose() ?? expect.fail("no first run");
+  search.ended(first, new SimulatedFaults({}, 1).execute(first.schedule));
+  const schedule = search.propose()?.schedule ?? expect.fail("no second run");
   const settings = scheduleSettings(schedule, baseExperiment(experiment));
   expect(load(settings).experiment.objectives[0]).toMatchObject({ metric: "quorum_gap", max: 10_000 });
   expect(settings.faults).not.toMatch(/target: \{ ?role/);

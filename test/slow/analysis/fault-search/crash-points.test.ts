@@ -8,6 +8,7 @@ import { experimentLoader } from "../../../../schema/load.ts";
 import { faultChoices } from "../../../../schema/study/fault-choices.ts";
 import { crashWindows } from "../../../support/results/simulated-disk.ts";
 import { SimulatedFaults, type Weakness } from "../../../support/results/simulated-faults.ts";
+import { completeSearch } from "../../../support/results/simulated-slots.ts";
 import { planFor } from "../../../support/search-plan.ts";
 
 const load = await experimentLoader("examples/kv.yaml");
@@ -15,12 +16,8 @@ const { experiment } = load({});
 
 function search(crash: Weakness, hasCrashPoints = true): FaultSearch {
   const network = new SimulatedFaults({ crash }, 1);
-  const faultSearch = new FaultSearch({
-    ...planFor(experiment, faultChoices(experiment, ["kill"]), 40),
-    hasCrashPoints,
-  });
-  for (let next = faultSearch.next; next !== undefined; next = faultSearch.next) faultSearch.add(network.execute(next));
-  return faultSearch;
+  const plan = planFor(experiment, faultChoices(experiment, ["kill"]), 40);
+  return completeSearch(network, { ...plan, hasCrashPoints }).search;
 }
 
 test("a search crashes a member at every crash point, using valid experiments with only kill and disk faults", () => {
@@ -57,7 +54,7 @@ test("a failure first seen at a crash point is reduced to a plain kill if any ki
 
 test("a search creates no crash points for operations on an unlinked file", () => {
   const choices = faultChoices(experiment, ["kill"]);
-  const schedule = new FaultSearch(planFor(experiment, choices, 40)).next;
+  const schedule = new FaultSearch(planFor(experiment, choices, 40)).propose()?.schedule;
   assert(schedule);
   const run = new SimulatedFaults({}, 1).execute(schedule);
   const operations = ["db", "db (deleted)"].map((file) => ({ call: "sync" as const, file, count: 10 }));

@@ -2,20 +2,19 @@ import { expect, test } from "vitest";
 import { anchorSchedule } from "../../../../analysis/fault-search/anchors.ts";
 import { baseExperiment } from "../../../../analysis/fault-search/base-experiment.ts";
 import { scheduleSettings, writtenFault } from "../../../../analysis/fault-search/schedule.ts";
-import { FaultSearch } from "../../../../analysis/fault-search/search.ts";
+import type { FaultSearch } from "../../../../analysis/fault-search/search.ts";
 import type { WrittenFaultKind } from "../../../../schema/faults/faults.ts";
 import { experimentLoader } from "../../../../schema/load.ts";
 import { faultChoices } from "../../../../schema/study/fault-choices.ts";
 import { SimulatedFaults, type Weakness } from "../../../support/results/simulated-faults.ts";
+import { completeSearch } from "../../../support/results/simulated-slots.ts";
 import { planFor } from "../../../support/search-plan.ts";
 
 const load = await experimentLoader("examples/kv.yaml");
 const { experiment } = load({});
 
 function search(network: SimulatedFaults, kinds: readonly WrittenFaultKind[], minutes: number): FaultSearch {
-  const faultSearch = new FaultSearch(planFor(experiment, faultChoices(experiment, kinds), minutes));
-  for (let next = faultSearch.next; next !== undefined; next = faultSearch.next) faultSearch.add(network.execute(next));
-  return faultSearch;
+  return completeSearch(network, planFor(experiment, faultChoices(experiment, kinds), minutes)).search;
 }
 
 /** A bug that occurs if the leader restarts and is then paused while a follower is isolated. */

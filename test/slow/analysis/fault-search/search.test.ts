@@ -1,10 +1,11 @@
 import { expect, test } from "vitest";
 import type { SearchPlan } from "../../../../analysis/fault-search/plan.ts";
-import { type FaultSchedule, openSpanOf, scheduleKey } from "../../../../analysis/fault-search/schedule.ts";
+import { openSpanOf, scheduleKey } from "../../../../analysis/fault-search/schedule.ts";
 import { FaultSearch } from "../../../../analysis/fault-search/search.ts";
 import { loadExperiment } from "../../../../schema/load.ts";
 import { faultChoices } from "../../../../schema/study/fault-choices.ts";
 import { SimulatedFaults, type Weakness } from "../../../support/results/simulated-faults.ts";
+import { completeSearch } from "../../../support/results/simulated-slots.ts";
 
 const { experiment } = await loadExperiment("examples/kv.yaml");
 const choices = faultChoices(experiment, ["kill", "pause", "partition", "delay"]);
@@ -17,11 +18,7 @@ const planFor = (seed: number, minutes: number) => ({
   forMs: minutes * 60_000,
 });
 
-function search(network: SimulatedFaults, plan: SearchPlan): FaultSearch {
-  const faultSearch = new FaultSearch(plan);
-  for (let next = faultSearch.next; next !== undefined; next = faultSearch.next) faultSearch.add(network.execute(next));
-  return faultSearch;
-}
+const search = (network: SimulatedFaults, plan: SearchPlan): FaultSearch => completeSearch(network, plan).search;
 
 /** A bug that occurs if the new leader is killed within two seconds after the previous leader restarts. */
 const secondKill: Weakness = (faults) => {
@@ -129,14 +126,14 @@ test("chooses the same schedules given the same results, so an interrupted searc
   const original = search(network, planFor(3, 20));
   const replayed = new FaultSearch(planFor(3, 20));
   const replayedSchedules = original.pastRuns.runs.map((run) => {
-    const { next } = replayed;
-    replayed.add(run);
-    return next as FaultSchedule;
+    const next = replayed.propose() ?? expect.fail("the search ended early");
+    replayed.ended(next, run);
+    return next.schedule;
   });
   expect(replayedSchedules.map(scheduleKey)).toEqual(
     original.pastRuns.runs.map(({ schedule }) => scheduleKey(schedule)),
   );
-  expect(replayed.next).toBeUndefined();
+  expect(replayed.propose()).toBeUndefined();
   expect([...replayed.findings]).toEqual([...original.findings]);
 });
 
@@ -164,10 +161,11 @@ test("after a run finds a failure, the next run injects only the two faults that
 test("retries faults that were not applied before it tries less promising faults", () => {
   const rankOfSecondRun = (isApplied: boolean) => (seed: number) => {
     const faultSearch = new FaultSearch(planFor(seed, 20));
-    const firstRun = new SimulatedFaults({}, seed).execute(faultSearch.next as FaultSchedule);
+    const first = faultSearch.propose() ?? expect.fail("no first run");
+    const firstRun = new SimulatedFaults({}, seed).execute(first.schedule);
     const faults = firstRun.seen.faults.map((fault) => (isApplied ? fault : { ...fault, atMs: null }));
-    faultSearch.add({ ...firstRun, seen: { ...firstRun.seen, faults } });
-    return faultSearch.next?.faults[0]?.choice.rank ?? Number.NaN;
+    faultSearch.ended(first, { ...firstRun, seen: { ...firstRun.seen, faults } });
+    return faultSearch.propose()?.schedule.faults[0]?.choice.rank ?? Number.NaN;
   };
   const total = (isApplied: boolean) => seeds.map(rankOfSecondRun(isApplied)).reduce((sum, rank) => sum + rank);
   expect(total(false)).toBeLessThan(total(true));

@@ -1,7 +1,10 @@
 import { resolve } from "node:path";
 import { expect, test } from "vitest";
+import { FaultSearch } from "../../../../analysis/fault-search/search.ts";
 import { renderFaultSearch } from "../../../../analysis/fault-search/text.ts";
+import { type FaultStudy, searchPlanOf } from "../../../../cli/studies/search-plan.ts";
 import { type Experiment, searchStudy, studyOf } from "../../../support/results/searched-study.ts";
+import { SimulatedFaults } from "../../../support/results/simulated-faults.ts";
 
 const studyWith = (at: unknown, upgrade: object, range: object = {}) => ({
   experiment: resolve("examples/cometbft.yaml"),
@@ -25,6 +28,20 @@ test.each([
   const varied = record.runs.map(({ upgradeVariations }) => upgradeVariations);
   expect(varied.slice(0, names.length + 1)).toEqual([[], ...names.map((name) => [name])]);
   expect(new Set(varied.flat())).toEqual(new Set(names));
+});
+
+test("with several slots, the upgrade as it is written runs alone, and then each slot gets another variation", async () => {
+  const search = new FaultSearch(searchPlanOf((await studyOf(coordinated)).study as FaultStudy));
+  const start = () => {
+    const proposal = search.propose(3) ?? expect.fail("no run was proposed");
+    search.started(proposal);
+    return proposal;
+  };
+  const first = start();
+  expect(search.propose(3)).toBeUndefined();
+  search.ended(first, new SimulatedFaults({}, 1).execute(first.schedule));
+  const variations = Array.from({ length: 3 }, () => Object.keys(start().schedule.upgrade ?? {}));
+  expect(variations).toEqual([["crash"], ["late"], ["weight"]]);
 });
 
 test("a search that runs out of time names the variations that it did not try", async () => {

@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { readStudy, writeStudy } from "../../../../analysis/study/folders.ts";
+import { SlotPool } from "../../../../cli/slots/slot-pool.ts";
 import { isFaultStudy, runSearch } from "../../../../cli/studies/fault-search.ts";
 import type { StudyRunner, StudyStep } from "../../../../cli/studies/recorded-runs.ts";
 import { isStudyComplete, newStudyRecord } from "../../../../cli/studies/study.ts";
@@ -50,13 +51,21 @@ function simulateRun({ run, settings, loaded }: StudyStep, failureKind = "lost-w
 }
 
 /** Runs the search and returns the last saved record, which is what remains if the command is killed. */
-async function executeSearch(record: StudyRecord, runner: StudyRunner, now: () => Date): Promise<StudyRecord> {
+async function executeSearch(
+  record: StudyRecord,
+  runner: StudyRunner,
+  now: () => Date,
+  slots = 1,
+): Promise<StudyRecord> {
   if (!isFaultStudy(study)) throw new Error("the study is not a fault search");
   let saved = record;
   const save = async (changed: StudyRecord) => {
     saved = structuredClone(changed);
   };
-  const dependencies = { runner, save, now, console: { info: () => undefined, warn: () => undefined } };
+  const console = { info: () => undefined, warn: () => undefined };
+  const pool = new SlotPool({ console });
+  pool.resize(slots);
+  const dependencies = { runner, save, now, console, pool };
   await runSearch(study, record, { ...dependencies, folder: join(folder, "found"), file: "break.yaml" }).catch(
     (error) => {
       if (!String(error).includes("killed")) throw error;
@@ -157,6 +166,32 @@ test("a search that is repeatedly killed and resumed executes the same runs as a
   expect(record.found).toEqual(uninterrupted.found?.map((found) => ({ ...found, run: expect.any(String) })));
 });
 
+test("a search that is killed with four runs in progress finishes in two slots, and replaces each damaged network", async () => {
+  const now = clock();
+  const steps: StudyStep[] = [];
+  const kill = Promise.withResolvers<void>();
+  const runnerUntil = (lastRun: number): StudyRunner => ({
+    execute: async (step) => {
+      if (steps.push(step) <= lastRun) return simulateRun(step);
+      if (steps.length === lastRun + 4) kill.resolve();
+      await kill.promise;
+      throw new Error("killed");
+    },
+    recover: async (step) => (step.slot % 2 === 0 ? simulateRun(step) : undefined),
+  });
+  const killed = await executeSearch(newStudyRecord(study, new Date(0)), runnerUntil(9), now, 4);
+  expect(killed.running).toHaveLength(4);
+  for (const [index, { slot, needsNewNetwork }] of steps.entries()) {
+    const previous = steps.slice(0, index).findLast((step) => step.slot === slot);
+    expect(needsNewNetwork).toBe(previous !== undefined && simulateRun(previous).seen?.broken.length === 1);
+  }
+  await writeStudy(folder, killed);
+  const record = await executeSearch(await readStudy(folder), runnerUntil(Infinity), now, 2);
+  expect(isStudyComplete(study, record)).toBe(true);
+  expect(record.runs).toHaveLength(steps.length - 2);
+  expect(record.found).toMatchObject([{ faults: "partition leader at 3s for 3s", broke: 8, of: 8 }]);
+});
+
 /** Returns a runner whose runs with these numbers end in an infrastructure error, and the steps that it was given. */
 function runnerFailingAt(...failing: readonly number[]) {
   const steps: StudyStep[] = [];
@@ -173,6 +208,13 @@ test("a run that ends in an infrastructure error is repeated on a new network, a
   const record = await executeSearch(newStudyRecord(study, new Date(0)), runner, clock());
   expect(steps[1]).toMatchObject({ settings: steps[0]?.settings, needsNewNetwork: true });
   expect(settingsOfRuns(record)).toEqual(settingsOfRuns(undisturbed));
+});
+
+test("a search replaces the network that an interrupted command left behind", async () => {
+  const { steps, runner } = runnerFailingAt(1, 2);
+  const record = { ...newStudyRecord(study, new Date(0)), wasDeployed: false };
+  await expect(executeSearch(record, runner, clock())).rejects.toThrow("code 137");
+  expect(steps[0]?.needsNewNetwork).toBe(true);
 });
 
 test("a search stops after two consecutive infrastructure errors", async () => {

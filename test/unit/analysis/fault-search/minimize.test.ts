@@ -24,10 +24,9 @@ function faultCountsOfRuns(minutes: number): number[] {
   const history = new SearchHistory();
   const failingRun = history.add(schedule, network.execute(schedule));
   const plan = planFor(experiment, choices, minutes);
-  const minimizer = new ScheduleMinimizer("lost-writes", plan, history, () => undefined);
-  const steps = minimizer.minimize(failingRun);
-  let step = steps.next();
-  while (step.done !== true) step = steps.next(network.execute(step.value));
+  const minimizer = new ScheduleMinimizer("lost-writes", failingRun, plan, history, 1);
+  for (let [next] = minimizer.requests; next !== undefined; [next] = minimizer.requests)
+    minimizer.advance(history.add(next.schedule, network.execute(next.schedule)), 1);
   return history.runs.slice(1).map((run) => run.schedule.faults.length);
 }
 

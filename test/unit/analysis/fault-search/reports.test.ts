@@ -124,3 +124,16 @@ test("the report shows a finding with a timeline of the members and the command 
   }
   expect(page).toMatch(/kv-0: kill at 4 s.*kv-1: not hit/s);
 });
+
+test("kinds of failure with the same schedule are reported as one finding", async () => {
+  const shared = { run: "run-0", faults: "pause leader at 3s for 3s", broke: 8, of: 8 };
+  const { record } = await completedSearch(1, [
+    { ...shared, what: "lost-writes", text: "3 were lost", file: "found/lost-writes.yaml" },
+    { ...shared, what: "crash", text: "kv-0 panicked", file: "found/crash.yaml", sameScheduleAs: "lost-writes" },
+  ]);
+  for (const text of [studyText(record), renderStudyMarkdown(record), plain(renderStudy(record))]) {
+    expect(text.match(/pause leader at/g)).toHaveLength(1);
+    expect(text).toContain("also crash");
+  }
+  expect(studyText(record)).toContain("Also crash in 8 of 8 runs: kv-0 panicked");
+});
