@@ -11,13 +11,20 @@ import { planUpdate } from "./stored-data.ts";
 /** Outputs of a stack. */
 type Outputs = Pick<Simulation, "namespace" | "endpoints" | "members" | "readyReplicas" | "conductor">;
 
+interface ProgramOptions {
+  /** Deploys only the network, even if a run is configured. */
+  readonly omitsRun?: boolean;
+  /** Does not retain or expand volumes, which is the only change that the program makes without the engine. */
+  readonly leavesVolumes?: boolean;
+}
+
 /**
  * The Pulumi program. It deploys an experiment to the cluster that the stack's configuration selects. The Orrery CLI
  * calls it in-process with an experiment that is already loaded, and the `pulumi` CLI calls it through stacks/main.ts.
  *
  * @throws InputError or EnvironmentError if the experiment cannot be deployed. In that case nothing is changed.
  */
-export async function deployExperiment(loaded: LoadedExperiment): Promise<Outputs> {
+export async function deployExperiment(loaded: LoadedExperiment, options: ProgramOptions = {}): Promise<Outputs> {
   requireKnownKeys();
   const config = new pulumi.Config("orrery");
   const rootSecret = config.requireSecret("rootSecret").apply((secret) => {
@@ -38,14 +45,14 @@ export async function deployExperiment(loaded: LoadedExperiment): Promise<Output
   const projectCode = await bundleProjectCode(plan.experiment);
   const target = await program.create(settings, plan.images);
   const keepsSizes = pulumi.runtime.isDryRun();
-  if (!keepsSizes) await prepare();
+  if (!keepsSizes && !options.leavesVolumes) await prepare();
   const { namespace, endpoints, members, readyReplicas, conductor } = new Simulation("simulation", {
     experiment: plan.experiment,
     target,
     rootSecret,
     deployed: { ...plan.deployed, keepsSizes },
     ...projectCode,
-    ...(run === undefined ? {} : { run }),
+    ...(run === undefined || options.omitsRun ? {} : { run }),
     // An expiry time in the past is ignored. Otherwise `orrery gc` would immediately delete a network deployed with the
     // `pulumi` CLI.
     ...(expires === undefined || Date.parse(expires) < Date.now() ? {} : { expires }),

@@ -1,4 +1,7 @@
+import { setImmediate as nextTurn } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
+import * as state from "@pulumi/pulumi/runtime/state.js";
+import { withUncaughtErrors } from "./uncaught-errors.ts";
 
 /** A resource registered by a Pulumi program that ran against mocks, without an engine or a cluster. */
 export interface RenderedResource {
@@ -23,8 +26,6 @@ const secretSignature = "4dabf18193072939515e22adb298388d";
  * Runs a Pulumi program against mocks and returns every resource that it would create, in registration order. No
  * cluster or provider is contacted, so any call to a provider function fails.
  *
- * Calls must not overlap, because Pulumi's runtime state is process-wide.
- *
  * @param mockOutputs Returns the provider's outputs for a created resource. If given, IDs and outputs are known values.
  * @param mockExisting Returns the state of an existing resource that the program only reads. Such resources are not in
  * the result.
@@ -34,26 +35,64 @@ export async function render(
   mockOutputs?: (type: string) => Readonly<Record<string, unknown>>,
   mockExisting?: (type: string) => Readonly<Record<string, unknown>>,
 ): Promise<RenderedResource[]> {
+  return await renderWith(build, {
+    stack: "render",
+    isPreview: mockOutputs === undefined,
+    resource: ({ type, id }) => ({ outputs: (id ? mockExisting : mockOutputs)?.(type) }),
+    functions: {},
+  });
+}
+
+/** The responses of the engine and the providers to a rendered program. */
+interface Mocks {
+  readonly stack: string;
+  readonly isPreview: boolean;
+  /** Returns the state of a resource. The arguments have an `id` if the program only reads the resource. */
+  resource(args: pulumi.runtime.MockResourceArgs): {
+    readonly id?: string | undefined;
+    readonly outputs?: object | undefined;
+  };
+  /** The results of provider functions, by token. */
+  readonly functions: Readonly<Record<string, Record<string, unknown>>>;
+}
+
+/** This function gives a program its own runtime state. It is missing from the type declarations. */
+const { withLocalStorage } = state as unknown as { withLocalStorage<Result>(program: () => Result): Result };
+
+/** Like {@link render}, with the given mocks. Calls may overlap with each other and with updates. */
+export async function renderWith(build: () => void | Promise<void>, mocks: Mocks): Promise<RenderedResource[]> {
+  const uncaught = Promise.withResolvers<never>();
+  return await withUncaughtErrors(uncaught.reject, async () => {
+    const rendered = withLocalStorage(() => registerResources(build, mocks));
+    // Node.js reports unhandled rejections only at the end of a turn of the event loop.
+    return await Promise.race([uncaught.promise, rendered.finally(nextTurn)]).finally(nextTurn);
+  });
+}
+
+async function registerResources(build: () => void | Promise<void>, mocks: Mocks): Promise<RenderedResource[]> {
   const inputs = new Map<string, Record<string, unknown>>();
   const read = new Set<string>();
   const registrations: pulumi.ResourceTransformationArgs[] = [];
   await pulumi.runtime.setMocks(
     {
       newResource: (args) => {
+        const { id = `${args.name}-id`, outputs } = mocks.resource(args);
         if (args.id) {
           read.add(`${args.type}\n${args.name}`);
-          return { id: args.id, state: { ...mockExisting?.(args.type) } };
+          return { id: args.id, state: { ...outputs } };
         }
         inputs.set(`${args.type}\n${args.name}`, args.inputs);
-        return { id: `${args.name}-id`, state: { ...args.inputs, ...mockOutputs?.(args.type) } };
+        return { id, state: { ...args.inputs, ...outputs } };
       },
       call: (args) => {
+        const result = mocks.functions[args.token];
+        if (result !== undefined) return result;
         throw new Error(`render: the program calls ${args.token}, which only a provider can answer`);
       },
     },
     "orrery",
-    "render",
-    mockOutputs === undefined,
+    mocks.stack,
+    mocks.isPreview,
     "organization",
   );
   // The error is rethrown later, because throwing inside the program would leave Pulumi's promises unhandled.
@@ -70,7 +109,7 @@ export async function render(
     }
     return {};
   });
-  // Drain pending registrations, so that those of a failed program do not reach the next program's mocks.
+  // This waits for pending registrations.
   await pulumi.runtime.disconnect();
   if (failure !== undefined) {
     throw failure;

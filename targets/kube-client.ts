@@ -22,7 +22,7 @@ const throttledLimitMs = 60_000;
  * Retries a request that the API server rejected without acting on it. It retries after HTTP 429, and once after HTTP
  * 401, because a token may expire in transit. The kubeconfig's credential plugin then issues a new token.
  */
-async function retryRejected<Result>(request: () => Result): Promise<Result> {
+async function retryRejected<Result>(request: () => Result, reconnect: () => void): Promise<Result> {
   const endMs = performance.now() + throttledLimitMs;
   for (let hasRenewed = false; ; ) {
     try {
@@ -32,19 +32,27 @@ async function retryRejected<Result>(request: () => Result): Promise<Result> {
       const pauseMs = error.code === 429 ? 1000 * (Number(error.headers["retry-after"]) || 1) : 0;
       if (error.code === 401 ? hasRenewed : pauseMs === 0 || performance.now() + pauseMs > endMs) throw error;
       hasRenewed ||= error.code === 401;
+      if (error.code === 401) reconnect(); // A connection keeps the client certificate that it was opened with.
       await delay(pauseMs);
     }
   }
 }
 
-/** A KubeConfig whose clients retry rejected requests and never contact the address of a stopped local cluster. */
+/**
+ * A KubeConfig whose clients reuse their connections, retry rejected requests and never contact the address of a stopped
+ * local cluster. By default, each request has its own TLS handshake, which costs more than most requests.
+ */
 class GuardedConfig extends KubeConfig {
+  /** The connection pools of the API clients, by context. */
+  readonly #pools = new Map<string, ReturnType<RequestContext["getDispatcher"]>>();
+
   override makeApiClient<Api extends ApiType>(type: ApiConstructor<Api>): Api {
+    const reconnect = () => this.#pools.clear();
     return new Proxy(super.makeApiClient(type), {
       get(client, name) {
         const method: unknown = Reflect.get(client, name);
         if (typeof method !== "function") return method;
-        return (...args: unknown[]) => retryRejected(() => method.apply(client, args));
+        return (...args: unknown[]) => retryRejected(() => method.apply(client, args), reconnect);
       },
     });
   }
@@ -52,6 +60,9 @@ class GuardedConfig extends KubeConfig {
   override async applySecurityAuthentication(context: RequestContext): Promise<void> {
     this.#requireCluster();
     await super.applySecurityAuthentication(context);
+    const pool = this.#pools.get(this.currentContext) ?? context.getDispatcher();
+    this.#pools.set(this.currentContext, pool);
+    if (pool !== undefined) context.setDispatcher(pool);
   }
 
   override async applyToHTTPSOptions(options: Parameters<KubeConfig["applyToHTTPSOptions"]>[0]): Promise<void> {

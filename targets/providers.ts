@@ -66,6 +66,8 @@ async function stackLocationInState(): Promise<StackLocation | undefined> {
   return data && { stack: pulumi.getStack(), namespace: data.namespace.metadata, access: data.access };
 }
 
+export const readStateFunction = "pulumi:pulumi:readStackResourceOutputs";
+
 const stateSchema = z.object({
   outputs: z.record(z.string(), z.object({ type: z.string(), outputs: z.unknown() })),
 });
@@ -76,7 +78,7 @@ const stateSchema = z.object({
  */
 export async function resourcesInState(): Promise<{ readonly type: string; readonly outputs?: unknown }[]> {
   const stackName = [pulumi.getOrganization(), pulumi.getProject(), pulumi.getStack()].join("/");
-  const state = await pulumi.runtime.invoke("pulumi:pulumi:readStackResourceOutputs", { stackName });
+  const state = await pulumi.runtime.invoke(readStateFunction, { stackName });
   return Object.values(stateSchema.parse(state).outputs);
 }
 

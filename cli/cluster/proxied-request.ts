@@ -1,4 +1,4 @@
-import { request as httpsRequest, type RequestOptions } from "node:https";
+import { Agent, request as httpsRequest, type RequestOptions } from "node:https";
 import type { KubeConfig } from "@kubernetes/client-node";
 import { conductorName, conductorPort } from "../../components/names.ts";
 import { RunFailure } from "../../schema/errors.ts";
@@ -24,6 +24,9 @@ export interface ProxiedResponse {
   readonly status: number;
   readonly body: Buffer;
 }
+
+/** The agent keeps separate connections for each server and client certificate. */
+const pollingAgent = new Agent({ keepAlive: true, timeout: 4_000 });
 
 /** Returns the conductor's Service port in an experiment's namespace. */
 export const conductorServicePort = (namespace: string): ProxiedPort => ({
@@ -51,6 +54,8 @@ export async function sendProxiedRequest(
   const proxy = `/api/v1/namespaces/${namespace}/${kind}/${name}:${port}/proxy${path}`;
   const options: RequestOptions = { method, headers: { ...headers } };
   await config.applyToHTTPSOptions(options);
+  // Polls reuse their connection. Other requests cannot be repeated if the server has just closed an idle connection.
+  if (method === "GET" && options.agent?.constructor === Agent) options.agent = pollingAgent;
   return await new Promise((resolve, reject) => {
     const fail = (cause: Error) => {
       reject(new ServiceUnreachable(`${name} in ${namespace} cannot be reached: ${cause.message}`, { cause }));

@@ -5,7 +5,8 @@ import { upgradedLabels } from "../../schema/network/member-pods.ts";
 import { coreApi, kubeConfigOf, withClusterErrors } from "../../targets/kube-client.ts";
 import { createStuckPodFinder, watchDeletion } from "./deletion-watch.ts";
 import { clusterAccessIn } from "./deployed-location.ts";
-import { namespacesToDelete } from "./stack-recovery.ts";
+import { RunLock } from "./run-lock.ts";
+import { namespaceIn, namespacesToDelete } from "./stack-recovery.ts";
 
 /** Looks up a namespace by name, and returns its UID and whether it is being deleted. */
 export async function findNamespace(
@@ -28,6 +29,19 @@ export async function hasUpgradedMembers(cluster: TargetConnection, namespace: s
   const api = config.makeApiClient(AppsV1Api);
   const { items } = await withClusterErrors(config, () => api.listNamespacedStatefulSet({ namespace, labelSelector }));
   return items.length > 0;
+}
+
+/** @throws RunFailure if another command is executing a run on the stack's network */
+export async function requireNoActiveRun(deployment: unknown): Promise<void> {
+  const access = clusterAccessIn(deployment);
+  const namespace = namespaceIn(deployment);
+  if (access === undefined || namespace === undefined) return;
+  try {
+    await new RunLock(coreApi(kubeConfigOf({ name: "", ...access })), namespace.name).isAbandoned();
+  } catch (error) {
+    // Pulumi reports an inaccessible cluster, unless the user has chosen to forget the resources on it.
+    if (error instanceof RunFailure) throw error;
+  }
 }
 
 /**

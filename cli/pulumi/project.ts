@@ -1,7 +1,8 @@
 import { existsSync } from "node:fs";
-import { mkdir, readFile, writeFile } from "node:fs/promises";
+import { mkdir, readFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { stringify } from "yaml";
+import { writeAtomically } from "../../analysis/write-atomically.ts";
 import { requireWritable } from "../../toolchain/file-errors.ts";
 import { isInstalled, sourceRoot } from "../../toolchain/source-root.ts";
 
@@ -64,7 +65,7 @@ export async function pulumiFolder(project: keyof typeof projects = "orrery"): P
   for (const [name, text] of Object.entries(pulumiFiles(project))) {
     const file = join(folder, name);
     const current = existsSync(file) ? await readFile(file, "utf8") : undefined;
-    if (current !== text) await writeFile(file, text);
+    if (current !== text) await writeAtomically(file, text);
   }
   return folder;
 }

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import type { EngineEvent } from "@pulumi/pulumi/automation/index.js";
 import { RunFailure } from "../../schema/errors.ts";
+import { limitShortCommands } from "./process-limit.ts";
 import { pulumiFolder } from "./project.ts";
 
 /** Settings of the pulumi command. */
@@ -50,7 +51,7 @@ export async function runPulumi(
   args: readonly string[],
   { onEvent, ...options }: PulumiOptions = {},
 ): Promise<string> {
-  if (onEvent === undefined) return await spawnPulumi(settings, args, options);
+  if (onEvent === undefined) return await limitShortCommands(() => spawnPulumi(settings, args, options));
   const folder = await mkdtemp(join(tmpdir(), "orrery-pulumi-"));
   const file = join(folder, "events");
   const ended = new AbortController();

@@ -33,7 +33,14 @@ export const fileConfig = ({ files, changes }: Pick<LoadedExperiment, "files" | 
 const readStackFile = (name: string): Promise<string> =>
   ifMissing(readFile(join(projectFolder, stackFile(name)), "utf8"), "");
 
-const stackFileSchema = z.object({ config: z.record(z.string(), z.unknown()).nullish() }).nullish();
+const stackFileSchema = z
+  .object({ encryptionsalt: z.unknown().optional(), config: z.record(z.string(), z.unknown()).nullish() })
+  .nullish();
+
+/** Returns the content of a stack's configuration file, with its secrets still encrypted. */
+export const parseStackFile = async (name: string) =>
+  stackFileSchema.parse(yamlValue(await readStackFile(name), stackFile(name))) ?? {};
+
 const parseIfString = (value: unknown) => (typeof value === "string" ? JSON.parse(value) : value);
 const pairsSchema = z.preprocess(parseIfString, z.record(z.string(), z.string())).default({});
 const settingsSchema = z.object({

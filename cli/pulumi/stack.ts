@@ -2,19 +2,33 @@ import { randomBytes } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
 import type { EngineEvent } from "@pulumi/pulumi/automation/index.js";
 import type { TargetConnection } from "../../components/cluster-target.ts";
+import { namespaceOf } from "../../components/names.ts";
 import { EnvironmentError, messageOf, RunFailure } from "../../schema/errors.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
+import type { RecordedStack } from "../../stacks/replay.ts";
+import { coreApi, kubeConfigOf } from "../../targets/kube-client.ts";
 import { isPreviousDeploymentGone, requireDeletable } from "../../targets/stack-location.ts";
+import { removeRunObjects } from "../cluster/run-objects.ts";
 import { imagesIn } from "../stages/deploy/refused-image.ts";
 import type { Console } from "../terminal/console.ts";
 import type { InterruptSignals } from "../terminal/interrupt.ts";
 import { restoreCheckpoint } from "./checkpoint.ts";
 import { clusterAccessIn, deployedLocationIn, withClusterAccess } from "./deployed-location.ts";
-import { hasNeverSucceeded, hasUnreadyMembers, historySchema } from "./first-deployment.ts";
-import { findNamespace, hasUpgradedMembers, startNamespaceDeletion, withDeletionDiagnostics } from "./namespaces.ts";
+import { expiryAfter } from "./expiry.ts";
+import { hasNeverSucceeded, hasUnreadyMembers } from "./first-deployment.ts";
+import {
+  findNamespace,
+  hasUpgradedMembers,
+  requireNoActiveRun,
+  startNamespaceDeletion,
+  withDeletionDiagnostics,
+} from "./namespaces.ts";
+import { limitEngines } from "./process-limit.ts";
 import { type PulumiSettings, runPulumi } from "./pulumi-command.ts";
-import { pulumiFailureText, translatePulumiError } from "./pulumi-errors.ts";
+import { pulumiFailureText } from "./pulumi-errors.ts";
+import { hasUnfinishedWork, recordedResourcesIn } from "./recorded-resources.ts";
 import { resourceTracker } from "./resource-tracker.ts";
+import { RunLock } from "./run-lock.ts";
 import { configureStack, requireOwnStackFile, type StackConfig, storedSettings } from "./stack-file.ts";
 import { type LockHolder, lockHolders, parseLockHolders, requireStaleLock } from "./stack-locks.ts";
 import {
@@ -25,12 +39,10 @@ import {
   terminatingObjects,
   withFieldManagers,
 } from "./stack-recovery.ts";
+import { StackStore } from "./stack-store.ts";
 
 /** Matches the Kubernetes plugin's own timeout for deletions. */
 const deletionTimeoutMs = 600_000;
-
-/** Formats a time as ISO 8601 without seconds, because Pulumi would reformat a timestamp that has seconds. */
-const formatIsoMinute = (ms: number): string => `${new Date(ms).toISOString().slice(0, 16)}Z`;
 
 /**
  * Whether a stack's resources exist in a cluster. `nothing`: the stack has deployed nothing. `deployed`: they exist in
@@ -44,13 +56,15 @@ export class ExperimentStack {
   readonly name: string;
   readonly #settings: PulumiSettings;
   readonly #console: Console;
-  /** The cached output of `pulumi stack export`. It is loaded on demand and cleared by each operation. */
-  #state: Promise<{ readonly deployment?: unknown }> | undefined;
+  readonly #store: StackStore;
+  /** True if this object has selected the stack. */
+  #isSelected = false;
 
   private constructor(name: string, settings: PulumiSettings, console: Console) {
     this.name = name;
     this.#settings = settings;
     this.#console = console;
+    this.#store = new StackStore(name, settings);
   }
 
   /** Returns the names of all stacks, sorted. */
@@ -64,7 +78,7 @@ export class ExperimentStack {
     await restoreCheckpoint(name, settings.env.PULUMI_BACKEND_URL);
     const stack = new ExperimentStack(name, settings, console);
     try {
-      await stack.#read();
+      await stack.#store.read();
       return stack;
     } catch (error) {
       if (/no stack named.*found/.test(messageOf(error))) return undefined;
@@ -75,7 +89,8 @@ export class ExperimentStack {
   static async create(name: string, settings: PulumiSettings, console: Console): Promise<ExperimentStack> {
     await requireOwnStackFile(name);
     const stack = new ExperimentStack(name, settings, console);
-    await stack.#pulumi(["stack", "init"]);
+    await stack.#store.pulumi(["stack", "init"]);
+    stack.#isSelected = true;
     return stack;
   }
 
@@ -86,7 +101,7 @@ export class ExperimentStack {
    * @throws EnvironmentError if the stack is deployed but its settings file is not in this project
    */
   async select(cluster?: TargetConnection): Promise<void> {
-    await this.#pulumi(["stack", "select"]);
+    if (!this.#isSelected) await this.#store.pulumi(["stack", "select"]);
     if ((await storedSettings(this.name)).rootSecret !== undefined) return;
     const isLost = cluster !== undefined && (await this.presence(cluster)).startsWith("lost");
     if (!isLost && !(await this.isEmpty())) {
@@ -95,7 +110,7 @@ export class ExperimentStack {
         `Work in the project folder it was deployed from, or copy stacks/Pulumi.${this.name}.yaml from there to here.`,
       );
     }
-    await this.#pulumi(["config", "set-all", "--secret", `orrery:rootSecret=${randomBytes(32).toString("hex")}`]);
+    await this.#store.pulumi(["config", "set-all", "--secret", `orrery:rootSecret=${randomBytes(32).toString("hex")}`]);
   }
 
   async configure(values: StackConfig): Promise<void> {
@@ -104,19 +119,32 @@ export class ExperimentStack {
 
   /** @throws RunFailure if the stack has no root secret */
   async rootSecret(): Promise<string> {
-    if ((await storedSettings(this.name)).rootSecret === undefined) {
-      throw new RunFailure(`stack ${this.name} has no root secret; run \`orrery init\` again`);
-    }
-    return (await this.#pulumi(["config", "get", "orrery:rootSecret"])).trim();
+    return await this.#store.rootSecret();
+  }
+
+  /** Returns the configuration and the resources, with decrypted secrets. */
+  async recorded(): Promise<RecordedStack> {
+    const resources = recordedResourcesIn((await this.#store.read()).deployment);
+    return { name: this.name, config: await this.#store.config(), resources };
+  }
+
+  /** Reloads the state, and returns true if it is deployed and {@link up} would have nothing to recover or refresh. */
+  async isSettled(cluster: TargetConnection): Promise<boolean> {
+    if (await this.isEmpty()) return false;
+    this.#store.invalidate();
+    const { deployment } = await this.#store.read();
+    if ((await this.#lockHolders()).length > 0 || hasUnfinishedWork(deployment)) return false;
+    if ((await this.presence(cluster)) !== "deployed" || (await this.#store.hasFailed())) return false;
+    return !(await hasUpgradedMembers(cluster, namespaceIn(deployment)?.name ?? ""));
   }
 
   async outputs(): Promise<Readonly<Record<string, unknown>>> {
-    return outputsIn((await this.#read()).deployment);
+    return outputsIn((await this.#store.read()).deployment);
   }
 
   /** Returns true if the stack has no resources and no pending operations. */
   async isEmpty(): Promise<boolean> {
-    return isEmptyState((await this.#read()).deployment);
+    return isEmptyState((await this.#store.read()).deployment);
   }
 
   /**
@@ -125,7 +153,7 @@ export class ExperimentStack {
    * @throws InputError if they still exist in a different cluster
    */
   async presence(cluster: TargetConnection): Promise<StackPresence> {
-    const { deployment } = await this.#read();
+    const { deployment } = await this.#store.read();
     const namespace = namespaceIn(deployment);
     if (namespace === undefined) return "nothing";
     const place = deployedLocationIn(this.name, deployment);
@@ -139,13 +167,15 @@ export class ExperimentStack {
    * served requests.
    */
   async isLeftOver(): Promise<boolean> {
-    return hasUnreadyMembers((await this.#read()).deployment) && hasNeverSucceeded(await this.#history(100));
+    return (
+      hasUnreadyMembers((await this.#store.read()).deployment) && hasNeverSucceeded(await this.#store.history(100))
+    );
   }
 
   /** Removes all resources from the state without contacting a cluster. The configuration and root secret are kept. */
   async clearState(signals: InterruptSignals): Promise<void> {
-    const { deployment } = await this.#read();
-    await this.#write({ ...(deployment as object), resources: [], pending_operations: [] }, signals);
+    const { deployment } = await this.#store.read();
+    await this.#store.write({ ...(deployment as object), resources: [], pending_operations: [] }, signals.command);
   }
 
   /**
@@ -169,8 +199,8 @@ export class ExperimentStack {
   }
 
   /**
-   * Runs `pulumi up`. It first recovers the state if the previous command was killed or failed, or if the deployed
-   * resources were lost.
+   * Runs `pulumi up` for the network, and removes the objects of the previous run. It first recovers the state if the
+   * previous command or run was killed or failed, or if the deployed resources were lost.
    *
    * @param cluster The cluster that was passed to {@link presence}
    * @param images A set to which the images being deployed are added
@@ -182,9 +212,14 @@ export class ExperimentStack {
     images?: Set<string>,
   ): Promise<void> {
     this.#logPlugin();
-    const { ttl } = loaded.experiment;
-    await this.configure({ expires: ttl === undefined ? undefined : formatIsoMinute(Date.now() + ttl) });
-    const [wasKilled, hasFailed] = await Promise.all([this.#recoverFromKill(signals, cluster), this.#hasFailed()]);
+    const { name, ttl } = loaded.experiment;
+    const place = { config: kubeConfigOf(cluster), namespace: namespaceOf(name) };
+    const runLock = new RunLock(coreApi(place.config), place.namespace);
+    const wasDeployed = (await this.presence(cluster)) === "deployed";
+    const hasFailedRun = wasDeployed && (await runLock.isAbandoned());
+    await this.configure({ expires: ttl === undefined ? undefined : expiryAfter(ttl) });
+    const wasKilled = await this.#recoverFromKill(signals, cluster);
+    const hasFailed = hasFailedRun || (!(await this.isEmpty()) && (await this.#store.hasFailed()));
     const isLost = (await this.presence(cluster)) === "lost";
     if (isLost)
       this.#console.info(`the resources of stack ${this.name} no longer exist in the cluster; deploying from scratch`);
@@ -193,6 +228,8 @@ export class ExperimentStack {
       await this.#refresh(signals);
       await this.#waitForDeletions(signals);
     }
+    if (wasDeployed) await removeRunObjects(place);
+    await runLock.release();
     const { withInlineProgram } = await import("./inline-program.ts"); // Imported lazily, because it loads slowly.
     const recordImages = ({ resourcePreEvent }: EngineEvent) => {
       for (const image of imagesIn(resourcePreEvent?.metadata.new?.inputs)) images?.add(image);
@@ -207,7 +244,7 @@ export class ExperimentStack {
    * changed.
    */
   async destroy(signals: InterruptSignals): Promise<void> {
-    const { deployment } = await this.#read();
+    const { deployment } = await this.#store.read();
     const access = clusterAccessIn(deployment);
     const place = deployedLocationIn(this.name, deployment) ?? (access && { stack: this.name, access });
     if (place !== undefined && !(await requireDeletable(place))) {
@@ -215,6 +252,7 @@ export class ExperimentStack {
       await this.clearState(signals);
       return;
     }
+    await requireNoActiveRun(deployment);
     if (await this.#recoverFromKill(signals)) await this.#refresh(signals);
     let deletion: Promise<void> | undefined;
     const onEvent = () => {
@@ -226,7 +264,7 @@ export class ExperimentStack {
 
   /** Removes the stack, including its history and configuration. */
   async remove(): Promise<void> {
-    await this.#pulumi(["stack", "rm", "--yes"]);
+    await this.#store.pulumi(["stack", "rm", "--yes"]);
   }
 
   #logPlugin(): void {
@@ -235,23 +273,10 @@ export class ExperimentStack {
 
   /** Returns true if a run has changed the members' version, which the stack's state may not reflect. */
   async #isUpgraded(cluster: TargetConnection): Promise<boolean> {
-    const namespace = namespaceIn((await this.#read()).deployment);
+    const namespace = namespaceIn((await this.#store.read()).deployment);
     if (namespace === undefined || !(await hasUpgradedMembers(cluster, namespace.name))) return false;
     this.#console.info("a run upgraded the members; the next deployment restores the experiment's version");
     return true;
-  }
-
-  async #history(length: number) {
-    const text = await this.#pulumi(["stack", "history", "--json", "--page-size", String(length), "--page", "1"]);
-    return historySchema.parse(JSON.parse(text));
-  }
-
-  /**
-   * Returns true if the last command on the stack failed. Such a command may have stopped partway through a deletion.
-   */
-  async #hasFailed(): Promise<boolean> {
-    const [last] = await this.#history(1);
-    return last !== undefined && last.result !== "succeeded";
   }
 
   /**
@@ -262,9 +287,9 @@ export class ExperimentStack {
    * @throws RunFailure if a command is still running on the stack
    */
   async #recoverFromKill(signals: InterruptSignals, cluster?: TargetConnection): Promise<boolean> {
-    const holders = (await lockHolders(this.#settings.env.PULUMI_BACKEND_URL ?? "", this.name)) ?? [];
+    const holders = await this.#lockHolders();
     if (holders.length > 0) await this.#unlock(holders);
-    const { deployment } = await this.#read();
+    const { deployment } = await this.#store.read();
     const recovered = recoverState(deployment);
     if (recovered !== undefined) {
       const { interrupted, unknown } = recovered;
@@ -277,15 +302,15 @@ export class ExperimentStack {
     }
     const known = recovered?.deployment ?? deployment;
     const current = (cluster && withClusterAccess(known, cluster)) ?? known;
-    if (current !== deployment) await this.#write(current, signals);
+    if (current !== deployment) await this.#store.write(current, signals.command);
     return recovered !== undefined || holders.length > 0;
   }
 
   /** Refreshes the state from the cluster and corrects the recorded field managers. */
   async #refresh(signals: InterruptSignals): Promise<void> {
     await this.#change("refresh", signals);
-    const managed = withFieldManagers((await this.#read()).deployment);
-    if (managed !== undefined) await this.#write(managed, signals);
+    const managed = withFieldManagers((await this.#store.read()).deployment);
+    if (managed !== undefined) await this.#store.write(managed, signals.command);
   }
 
   /**
@@ -295,7 +320,7 @@ export class ExperimentStack {
   async #waitForDeletions(signals: InterruptSignals): Promise<void> {
     const deadline = Date.now() + deletionTimeoutMs;
     for (;;) {
-      const leaving = terminatingObjects((await this.#read()).deployment);
+      const leaving = terminatingObjects((await this.#store.read()).deployment);
       if (leaving.length === 0) return;
       const names = leaving.map((urn) => urn.split("::").at(-1)).join(", ");
       if (Date.now() > deadline) {
@@ -331,10 +356,13 @@ export class ExperimentStack {
     signals: InterruptSignals,
     onEvent: (event: EngineEvent) => void,
   ): Promise<string> {
-    signals.command.throwIfAborted(); // Only interrupts that arrive after this point are forwarded to pulumi.
-    this.#state = undefined;
     const quiet = ["--suppress-progress", "--color", "never", "--stack", this.name];
-    const run = () => runPulumi(this.#settings, [...args, ...quiet], { signal: signals.children, onEvent });
+    const run = () =>
+      limitEngines(async () => {
+        // Only interrupts that arrive after this point are forwarded to pulumi.
+        for (const signal of [signals.command, signals.children]) signal.throwIfAborted();
+        return await runPulumi(this.#settings, [...args, ...quiet], { signal: signals.children, onEvent });
+      }).finally(() => this.#store.invalidate());
     try {
       return await run().catch(async (error: unknown) => {
         const holders = parseLockHolders(messageOf(error));
@@ -343,38 +371,21 @@ export class ExperimentStack {
         return await run();
       });
     } catch (error) {
-      if (error instanceof RunFailure) throw error;
+      if (error instanceof RunFailure || error === signals.command.reason) throw error;
       const text = `pulumi ${args[0]} of stack ${this.name} failed\n${pulumiFailureText(error)}`;
       if (args[0] === "preview") throw new EnvironmentError(text, "Nothing was changed.", { cause: error });
       throw new RunFailure(text, { cause: error });
     }
   }
 
+  async #lockHolders(): Promise<LockHolder[]> {
+    return (await lockHolders(this.#settings.env.PULUMI_BACKEND_URL ?? "", this.name)) ?? [];
+  }
+
   /** Removes the stale lock of a command that has exited. */
   async #unlock(holders: readonly LockHolder[]): Promise<void> {
     requireStaleLock(this.name, holders);
     this.#console.warn(`stack ${this.name} was left locked by an interrupted command; removed the stale lock`);
-    await this.#pulumi(["cancel", "--yes"]);
-  }
-
-  async #read(): Promise<{ readonly deployment?: unknown }> {
-    this.#state ??= this.#pulumi(["stack", "export", "--show-secrets"]).then((text) => JSON.parse(text));
-    return await this.#state;
-  }
-
-  async #write(deployment: unknown, signals: InterruptSignals): Promise<void> {
-    signals.command.throwIfAborted();
-    const input = JSON.stringify({ ...(await this.#read()), deployment });
-    this.#state = undefined;
-    await this.#pulumi(["stack", "import"], input);
-  }
-
-  /** Runs a pulumi command on the stack. */
-  async #pulumi(args: readonly string[], input = ""): Promise<string> {
-    try {
-      return await runPulumi(this.#settings, [...args, "--stack", this.name], { input });
-    } catch (error) {
-      throw translatePulumiError(this.name, error);
-    }
+    await this.#store.pulumi(["cancel", "--yes"]);
   }
 }

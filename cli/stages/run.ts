@@ -26,7 +26,7 @@ import { requirePreflight, requireSupportedFaults } from "./check/preflight.ts";
 import { requireFreeNamespace, requireSupportedChange } from "./check/stack-checks.ts";
 import { destroyAfterRuns, keptStackText } from "./clean-up/clean-up.ts";
 import { collect } from "./collect/collect.ts";
-import { deploy } from "./deploy/deploy.ts";
+import { RunDeployment } from "./deploy/run-deployment.ts";
 import type { RunOutcome } from "./judge/judge.ts";
 import type { ConductorClient } from "./load/conductor-client.ts";
 import { hasResults } from "./load/failed-run.ts";
@@ -34,7 +34,7 @@ import { conductorFor, superviseLoad, waitForCompletion } from "./load/load.ts";
 import { describeData, planFor, planFromScratch, planOnCluster } from "./plan/plan.ts";
 import { findCluster } from "./prepare/find-cluster.ts";
 import { attachToCluster, programConfig } from "./prepare/stack.ts";
-import { startClusterAndBuildImages } from "./prepare/target.ts";
+import { prepareRunningCluster, startClusterAndBuildImages } from "./prepare/target.ts";
 import { newRunId, type ReadyStack, type RunRequest, retryOptions, warnWhereResultsAre } from "./request.ts";
 
 interface SetUpOptions extends DeploymentOptions {
@@ -119,7 +119,9 @@ export async function setUp(loaded: LoadedExperiment, given: SetUpOptions, sessi
   const planOn = (cluster: TargetConnection) =>
     given.fresh === true ? planFromScratch(chosen, loaded) : planOnCluster(chosen, cluster, loaded, given.discardData);
   const early = running && (await planOn(running));
-  const target = await startClusterAndBuildImages(chosen, early?.plan ?? (await planFor(chosen, loaded)), session);
+  const target = await (early === undefined
+    ? startClusterAndBuildImages(chosen, await planFor(chosen, loaded), session)
+    : prepareRunningCluster(chosen, early.plan, session));
   const { plan, data } = early ?? (await planOn(target.connection));
 
   // Check. The stack is created only after the preflight checks pass.
@@ -149,16 +151,17 @@ export async function executeRun(request: RunRequest): Promise<RunOutcome> {
   const { connection } = request.target;
   const conductor = await conductorFor(request);
   const journal = request.journal ?? (await openJournal(results, loaded, run, console));
+  const deployment = new RunDeployment({ ...request, console: journal.console, connection });
+  let hasSucceeded = false;
   const recording = new AbortController();
   void recordPods(coreApi(kubeConfigOf(connection)), namespaceOf(loaded.experiment.name), journal, recording.signal);
   try {
     await saveProjectCommit(request, console);
 
-    // Deploy. `pulumi up` also starts the drivers, and exits a few seconds after they have uploaded their results.
+    // Deploy. `orrery watch` and a resumed study find the run in the stack's configuration.
     await stack.configure({ run });
-    // Once the load has started, faults may stop pods, so pod failures no longer abort the deployment.
     const loadStarted = new AbortController();
-    const deployed = deploy({ ...request, console: journal.console, connection }, loadStarted.signal);
+    const deployed = deployment.execute(loadStarted.signal);
 
     // Load.
     const { completed, nodes, failure } = await superviseLoad(request, {
@@ -167,15 +170,15 @@ export async function executeRun(request: RunRequest): Promise<RunOutcome> {
       deployed,
       loadStarted,
     });
+    hasSucceeded = failure === undefined;
 
-    // Collect and judge while `pulumi up` finishes.
+    // Collect and judge while the drivers exit.
+    deployed.catch((error: unknown) => {
+      if (error === failure || request.signals.command.aborted) return;
+      console.warn(`run ${run} completed, but its deployment then failed: ${messageOf(error)}`);
+    });
     journal.note({ doing: "collecting the results" });
-    const judged = collectAndJudge(request, conductor, completed, nodes);
-    const [, deployment] = await Promise.allSettled([judged, deployed]);
-    const outcome = await judged;
-    if (deployment.status === "rejected" && deployment.reason !== failure) {
-      console.warn(`run ${run} completed, but its deployment then failed: ${messageOf(deployment.reason)}`);
-    }
+    const outcome = await collectAndJudge(request, conductor, completed, nodes);
     await stack.configure({ run: undefined }); // the next `pulumi up` must not repeat the run
     return outcome;
   } catch (error) {
@@ -183,6 +186,7 @@ export async function executeRun(request: RunRequest): Promise<RunOutcome> {
     throw error;
   } finally {
     recording.abort();
+    await deployment.close(hasSucceeded);
     journal.close();
   }
 }

@@ -10,6 +10,8 @@ export interface Owner {
 
 export const nameLabel = "app.kubernetes.io/name";
 export const instanceLabel = "app.kubernetes.io/instance";
+export const managedByLabel = "app.kubernetes.io/managed-by";
+export const runLabel = "orrery.dev/run-id";
 const partOf = { label: "app.kubernetes.io/part-of", value: "orrery" } as const;
 
 /** Returns the recommended Kubernetes labels for an object. */
@@ -18,8 +20,8 @@ export function labelsOf(owner: Owner, runId?: string): Record<string, string> {
     ...selectorOf(owner),
     "app.kubernetes.io/component": owner.component,
     [partOf.label]: partOf.value,
-    "app.kubernetes.io/managed-by": "pulumi",
-    ...(runId === undefined ? {} : { "orrery.dev/run-id": runId }),
+    [managedByLabel]: "pulumi",
+    ...(runId === undefined ? {} : { [runLabel]: runId }),
   };
 }
 

@@ -47,12 +47,15 @@ export interface WorkloadRunArgs {
   readonly watching: { readonly telemetry: TelemetryHandle | undefined; readonly ready: readonly pulumi.Resource[] };
 }
 
+export const workloadRunType = "orrery:workload:WorkloadRun";
+
 const specPath = "/etc/orrery";
 const tokenPath = "/run/orrery/token";
 
 /**
  * One run of an experiment's workload: an Indexed Job whose workers start together and deliver their results to the
- * conductor. A new run id replaces these objects and nothing else.
+ * conductor. A new run id replaces these objects and nothing else. The Orrery CLI renders this component and creates
+ * its objects without the Pulumi engine (cli/cluster/run-objects.ts).
  *
  * It creates: the run spec, the run token, a NetworkPolicy and the Job. Four objects for any number of workers.
  * Cost: per worker 0.2 cores requested, at most 2, and 512 MiB; more for long runs and many keys, see memory.ts.
@@ -63,7 +66,7 @@ const tokenPath = "/run/orrery/token";
  */
 export class WorkloadRun extends pulumi.ComponentResource {
   constructor(name: string, args: WorkloadRunArgs, opts?: pulumi.ComponentResourceOptions) {
-    super("orrery:workload:WorkloadRun", name, {}, opts);
+    super(workloadRunType, name, {}, opts);
     if (!/^[a-z0-9]([a-z0-9-]{0,46}[a-z0-9])?$/.test(args.run)) {
       throw new ConfigError(
         name,

@@ -25,18 +25,26 @@ export interface Deployment extends Session {
   readonly loaded: LoadedExperiment;
 }
 
+/** Deploys a network, without a run. */
+export async function deploy(deployment: Deployment): Promise<void> {
+  const { stack, connection, loaded } = deployment;
+  const never = new AbortController().signal;
+  await withStartupWatch(deployment, never, (signals, images) => stack.up(connection, loaded, signals, images));
+}
+
 /**
- * Deploys a stack and reports the progress of its pods. Pulumi would wait ten minutes for a missing image or a crashing
+ * Reports the progress of pods while `work` starts them. Pulumi would wait ten minutes for a missing image or a crashing
  * program, so it is stopped as soon as the failure is certain. The next update resumes from there.
  *
  * @param started Aborted when the load starts, which ends the monitoring of pod startup
  * @throws RunFailure that names the image or includes the program's last log lines
  */
-export async function deploy(
+export async function withStartupWatch(
   deployment: Deployment,
-  started: AbortSignal = new AbortController().signal,
+  started: AbortSignal,
+  work: (signals: Session["signals"], images: Set<string>) => Promise<void>,
 ): Promise<void> {
-  const { stack, connection, loaded, signals } = deployment;
+  const { loaded, signals } = deployment;
   const startedAtMs = Date.now();
   const images = new Set<string>(); // Filled with the images being deployed as the update progresses.
   const ended = new AbortController();
@@ -47,7 +55,7 @@ export async function deploy(
   });
   const children = AbortSignal.any([signals.children, startupFailure.signal]);
   try {
-    await stack.up(connection, loaded, { ...signals, children }, images);
+    await work({ ...signals, children }, images);
   } catch (error) {
     const reason = startupFailure.signal.aborted ? startupFailure.signal.reason : error;
     const hasJobs = ["setup", "afterStart"].some((field) => field in loaded.experiment.network);

@@ -48,7 +48,7 @@ export async function followRun(
         onStart();
         const took = formatSeconds((Date.now() - startedMs) / 1000);
         console.info(
-          `network is ready and the driver workers have joined (${status.workers.length}), ${took} after pulumi up started`,
+          `network is ready and the driver workers have joined (${status.workers.length}), ${took} after the deployment started`,
         );
       }
       spec ??= await conductor.spec().catch(() => undefined); // If this request fails, the next iteration retries.

@@ -22,7 +22,7 @@ export const conductorFor = async ({ stack, target, loaded, run }: RunRequest): 
 interface ActiveRun {
   readonly conductor: ConductorClient;
   readonly journal: RunJournal;
-  /** Settles when `pulumi up` exits. */
+  /** Settles when the drivers have exited, or the deployment has failed. */
   readonly deployed: Promise<void>;
   /** `superviseLoad` aborts this controller when the load starts. */
   readonly loadStarted: AbortController;

@@ -1,8 +1,12 @@
 import type { DeploymentPlan } from "../../../components/plan.ts";
+import { versionsOf } from "../../../schema/actions/upgrades.ts";
 import { fileInputError, InputError } from "../../../schema/errors.ts";
+import { imagesNamedIn } from "../../../schema/images/image-references.ts";
+import { findImages } from "../../../targets/images.ts";
 import type { TargetSettings } from "../../../targets/module.ts";
 import { settingsProblems } from "../../../targets/options.ts";
 import { isTargetName, type TargetName, targetModule, targetNames } from "../../../targets/registry.ts";
+import { imageId } from "../../../toolchain/docker-engine.ts";
 import { OrreryHome } from "../../../toolchain/home.ts";
 import { type PulumiEnvironment, pulumiEnvironment } from "../../../toolchain/pulumi.ts";
 import { pulumiTools, resolveTools } from "../../../toolchain/toolchain.ts";
@@ -76,6 +80,31 @@ export async function startClusterAndBuildImages(
   const references = loadsFromDocker ? await (await import("./image-references.ts")).imageReferencesOf(plan) : [];
   const ready = await module.prepare(settings, { ...plan, references }, workOptions(session));
   return { ...ready, pulumi: await preparePulumi(session), config };
+}
+
+/** A preparation is repeated after this time, because nodes delete images that no pod uses. */
+const preparedForMs = 600_000;
+const prepared = new Map<string, { readonly target: PreparedTarget; readonly untilMs: number }>();
+
+/** Like {@link startClusterAndBuildImages}, but reuses this process's result for the same target and image contents. */
+export async function prepareRunningCluster(
+  chosen: ChosenTarget,
+  plan: DeploymentPlan,
+  session: Session,
+): Promise<PreparedTarget> {
+  const { name, module, settings, config } = chosen;
+  const { images, missing } = await findImages(module, settings, plan.images);
+  if (!module.takesImages || missing !== undefined) return await startClusterAndBuildImages(chosen, plan, session);
+  const networks = versionsOf(plan.experiment);
+  // `docker build` can move a tag to another image.
+  const tags = plan.traits.pullsImages ? [...imagesNamedIn(networks), ...Object.values(settings.images)] : [];
+  const contents = [plan.images.map(images), await Promise.all(tags.map((tag) => imageId(tag)))];
+  const key = JSON.stringify([OrreryHome.fromEnvironment().root, name, settings, networks, plan.hasPages, contents]);
+  const known = prepared.get(key);
+  if (known !== undefined && Date.now() < known.untilMs) return { ...known.target, config };
+  const target = await startClusterAndBuildImages(chosen, plan, session);
+  prepared.set(key, { target, untilMs: Date.now() + preparedForMs });
+  return target;
 }
 
 /** Finds or installs Pulumi, without touching any cluster. */
