@@ -1,7 +1,8 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { versionText } from "../schema/actions/upgrades.ts";
+import { addedCheckersOf } from "../schema/checkers/registry.ts";
 import type { Experiment } from "../schema/experiment.ts";
-import type { SystemName } from "../schema/systems/index.ts";
+import { type SystemName, systemOf } from "../schema/systems/index.ts";
 import { CeramicNetwork } from "./ceramic/ceramic.ts";
 import { ceramicData } from "./ceramic/ceramic-plan.ts";
 import { ceramicImageWithCommand } from "./ceramic/pod.ts";
@@ -67,16 +68,31 @@ function componentOf({ network }: Experiment): NetworkComponent<Experiment> {
     : loadPackageComponent(packaged);
 }
 
+interface ProjectCode {
+  readonly connector?: string;
+  readonly checkers: Record<string, string>;
+}
+
+/** The latest bundles. Each one costs a process, and a run needs them for its checks, its update and its drivers. */
+const bundles = new Map<string, ProjectCode>();
+
 /**
  * Bundles the project's code that runs in the drivers: its checkers, and the connector of a user-defined system.
  *
+ * @param options `rereads` bundles the files again, even if this process has already bundled them
  * @throws InputError if the code cannot be sent to the drivers
  */
-export async function bundleProjectCode(
-  experiment: Experiment,
-): Promise<{ readonly connector?: string; readonly checkers: Record<string, string> }> {
+export async function bundleProjectCode(experiment: Experiment, { rereads = false } = {}): Promise<ProjectCode> {
   const packaged = packageOf(experiment.network.system);
-  return { ...(packaged && { connector: bundleConnector(packaged.connector) }), checkers: bundleCheckers(experiment) };
+  const checkers = addedCheckersOf(systemOf(experiment.network)).map(({ name }) => name);
+  const key = JSON.stringify([packaged?.connector, checkers]);
+  if (rereads) bundles.delete(key);
+  const code = bundles.get(key) ?? {
+    ...(packaged && { connector: bundleConnector(packaged.connector) }),
+    checkers: bundleCheckers(experiment),
+  };
+  bundles.set(key, code);
+  return code;
 }
 
 /**

@@ -39,7 +39,6 @@ export async function render(
     stack: "render",
     isPreview: mockOutputs === undefined,
     resource: ({ type, id }) => ({ outputs: (id ? mockExisting : mockOutputs)?.(type) }),
-    functions: {},
   });
 }
 
@@ -52,8 +51,6 @@ interface Mocks {
     readonly id?: string | undefined;
     readonly outputs?: object | undefined;
   };
-  /** The results of provider functions, by token. */
-  readonly functions: Readonly<Record<string, Record<string, unknown>>>;
 }
 
 /** This function gives a program its own runtime state. It is missing from the type declarations. */
@@ -85,8 +82,6 @@ async function registerResources(build: () => void | Promise<void>, mocks: Mocks
         return { id, state: { ...args.inputs, ...outputs } };
       },
       call: (args) => {
-        const result = mocks.functions[args.token];
-        if (result !== undefined) return result;
         throw new Error(`render: the program calls ${args.token}, which only a provider can answer`);
       },
     },

@@ -2,7 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { workloadRunType } from "../components/workload/workload-run.ts";
 import type { LoadedExperiment } from "../schema/load.ts";
-import { readStateFunction } from "../targets/providers.ts";
+import { replayedState } from "../targets/providers.ts";
 import { deployExperiment } from "./program.ts";
 import { type RenderedResource, renderWith } from "./render.ts";
 import { findDifference, type RecordedResource, resourceKey } from "./state-difference.ts";
@@ -33,19 +33,15 @@ export async function replayProgram(loaded: LoadedExperiment, stack: RecordedSta
   const reads: { type: string; name: string; id: string }[] = [];
   const program = async () => {
     pulumi.runtime.setAllConfig({ ...stack.config }, ["orrery:rootSecret"]);
-    await deployExperiment(loaded, { leavesVolumes: true });
+    await replayedState.run(stack.resources, () => deployExperiment(loaded, { leavesVolumes: true }));
   };
   const resources = await renderWith(program, {
     stack: stack.name,
     isPreview: false,
     resource: ({ type, name, id }) => {
       if (id) reads.push({ type, name, id });
-      return recorded.get(resourceKey({ type, name })) ?? {};
-    },
-    functions: {
-      [readStateFunction]: {
-        outputs: Object.fromEntries([...recorded].map(([key, { type, outputs }]) => [key, { type, outputs }])),
-      },
+      const resource = recorded.get(resourceKey({ type, name }));
+      return { id: resource?.id, outputs: resource && withoutBookkeeping(resource.outputs) };
     },
   });
   const isOfRun = ({ urn }: RenderedResource) => urn.includes(workloadRunType);
@@ -55,4 +51,11 @@ export async function replayProgram(loaded: LoadedExperiment, stack: RecordedSta
     network,
     run: resources.filter((resource) => isOfRun(resource) && resource.custom),
   };
+}
+
+/** Removes the fields that only the plugin reads. They are most of the state, and serializing them is slow. */
+function withoutBookkeeping({ __inputs, ...outputs }: RecordedResource["outputs"]): object {
+  if (outputs.metadata === undefined) return outputs;
+  const { managedFields: _, ...metadata } = Object(outputs.metadata);
+  return { ...outputs, metadata };
 }

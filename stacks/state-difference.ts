@@ -49,8 +49,32 @@ function hasInputs(recorded: RecordedResource, { type, inputs, kept = [] }: Rend
   // The engine adds these two inputs to a provider.
   const ignored = isProvider(type) ? ["__internal", "version"] : kept;
   const comparable = (fields: Fields) =>
-    ignored.reduce(withoutPath, type === "kubernetes:core/v1:Secret" ? withEncodedData(fields) : fields);
+    normalize(ignored.reduce(withoutPath, type === "kubernetes:core/v1:Secret" ? withEncodedData(fields) : fields));
   return isDeepStrictEqual(comparable(withoutGeneratedName(recorded.inputs)), comparable(inputs));
+}
+
+/** Kubernetes omits these empty values. Others, such as `runAsUser: 0` or `podSelector: {}`, have a meaning. */
+const omittedPath = /^\.(data|binaryData)$|\.metadata\.(annotations|labels)$|\.env\.value$|\.volumeMounts\.readOnly$/;
+const quantityPath = /\.(requests|limits|capacity)\.[^.]+$|\.emptyDir\.sizeLimit$/;
+
+/** Removes the differences in notation that the Kubernetes plugin also removes before it records an object. */
+function normalize(value: unknown, path = ""): unknown {
+  if (Array.isArray(value)) return value.map((item) => normalize(item, path));
+  if (typeof value === "string" && path.startsWith(".spec.") && quantityPath.test(path)) return exactQuantity(value);
+  if (typeof value !== "object" || value === null) return value;
+  const entries = Object.entries(value).flatMap(([key, item]) => {
+    const omitted = omittedPath.test(`${path}.${key}`) ? [{}, "", false] : [[]];
+    return omitted.some((empty) => isDeepStrictEqual(item, empty)) ? [] : [[key, normalize(item, `${path}.${key}`)]];
+  });
+  return Object.fromEntries(entries);
+}
+
+/** Returns an integer quantity in thousandths. Any other notation is returned as it is. */
+function exactQuantity(text: string): bigint | string {
+  const [, digits, prefix = "", binary] = /^(\d+)(?:m|([kKMGT])(i)?)?$/.exec(text) ?? [];
+  if (digits === undefined) return text;
+  const power = BigInt(["", "K", "M", "G", "T"].indexOf(prefix.toUpperCase()));
+  return BigInt(digits) * (text.endsWith("m") ? 1n : 1000n) * (binary ? 1024n : 1000n) ** power;
 }
 
 function withoutPath(fields: Fields, path: string): Fields {

@@ -1,3 +1,4 @@
+import { AsyncLocalStorage } from "node:async_hooks";
 import { readFile } from "node:fs/promises";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
@@ -66,7 +67,10 @@ async function stackLocationInState(): Promise<StackLocation | undefined> {
   return data && { stack: pulumi.getStack(), namespace: data.namespace.metadata, access: data.access };
 }
 
-export const readStateFunction = "pulumi:pulumi:readStackResourceOutputs";
+type StateResources = readonly { readonly type: string; readonly outputs?: unknown }[];
+
+/** The state of the stack for a program that runs without the engine. */
+export const replayedState = new AsyncLocalStorage<StateResources>();
 
 const stateSchema = z.object({
   outputs: z.record(z.string(), z.object({ type: z.string(), outputs: z.unknown() })),
@@ -76,9 +80,11 @@ const stateSchema = z.object({
  * Returns the type and outputs of each resource in this stack, as of its last update. This uses the same engine call as
  * a StackReference.
  */
-export async function resourcesInState(): Promise<{ readonly type: string; readonly outputs?: unknown }[]> {
+export async function resourcesInState(): Promise<StateResources> {
+  const replayed = replayedState.getStore();
+  if (replayed !== undefined) return replayed;
   const stackName = [pulumi.getOrganization(), pulumi.getProject(), pulumi.getStack()].join("/");
-  const state = await pulumi.runtime.invoke(readStateFunction, { stackName });
+  const state = await pulumi.runtime.invoke("pulumi:pulumi:readStackResourceOutputs", { stackName });
   return Object.values(stateSchema.parse(state).outputs);
 }
 

@@ -65,7 +65,7 @@ async function imageDigest(name: string): Promise<string> {
 
 async function projectCodeDigests(experiment: Experiment): Promise<ProgramDigests> {
   const { network } = experiment;
-  const { connector, checkers } = await bundleProjectCode(experiment);
+  const { connector, checkers } = await bundleProjectCode(experiment, { rereads: true });
   const preset = presetIn(network);
   const sources = [
     [`connector of ${network.system}`, connector],
