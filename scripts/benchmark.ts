@@ -98,7 +98,7 @@ async function timeSteps(): Promise<void> {
     "--results",
     resolve(results),
   );
-  const deployed = /have joined, (.+) after/.exec(run.stderr)?.[1] ?? "?";
+  const deployed = /have joined \(\d+\), (.+) after/.exec(run.stderr)?.[1] ?? "?";
   const env = JSON.parse(orrery("orrery env", "–", "env", "--json").stdout) as NodeJS.ProcessEnv;
   timeStep(
     "pulumi preview, no change",
@@ -109,7 +109,7 @@ async function timeSteps(): Promise<void> {
   );
   orrery("destroy", "15 s", "destroy", experiment);
   console.log(
-    `${cpus().length} cores, ${cpus()[0]?.model ?? "unknown CPU"}; deployed ${deployed} after pulumi up began (target 20 s)`,
+    `${cpus().length} cores, ${cpus()[0]?.model ?? "unknown CPU"}; deployed ${deployed} after the deployment started (target 20 s)`,
   );
   console.log(`drivers took ${await driverCpu()}`);
 }

@@ -102,6 +102,8 @@ describe.skipIf(!cluster.available)("crashes", () => {
    */
   async function crash(planned: readonly { readonly victim: Victim; readonly afterMs: number }[]) {
     const args = [resolve("cli/orrery.js"), "run", file, "--results", results];
+    // Pulumi runs only if the network has changed.
+    if (planned.some(({ victim }) => victim === "pulumi")) args.push("--set", "ttl=1h");
     const child = spawn(process.execPath, args, {
       env: { ...process.env, ...env },
       stdio: ["ignore", "ignore", "pipe"],

@@ -224,6 +224,7 @@ describe.skipIf(!cluster.available)("error recovery on the local cluster", () =>
     };
     const long = await writeExperiment(network, "10m");
     const interrupted = await startRun(long);
+    expect((await orrery(["destroy", long], env)).stderr).toMatch(/is locked by process \d+/);
     expect(await drivers()).toHaveLength(2);
     interrupted.child.kill("SIGINT");
     expect(await interrupted.ended, interrupted.output.stderr).toBe(130);

@@ -1,12 +1,14 @@
 /** Starts the drivers of a run, after `pulumi up` if the network needs it. See docs/decisions/0045-runs-without-pulumi.md. */
+
 import { isDeepStrictEqual } from "node:util";
 import { ApiException } from "@kubernetes/client-node";
 import { namespaceOf } from "../../../components/names.ts";
 import { runDeadlineSeconds } from "../../../components/workload/run-spec.ts";
-import { RunFailure } from "../../../schema/errors.ts";
+import { messageOf, RunFailure } from "../../../schema/errors.ts";
 import { type RecordedStack, type Replay, replayProgram } from "../../../stacks/replay.ts";
 import type { RecordedResource } from "../../../stacks/state-difference.ts";
 import { apiErrorText, coreApi, kubeConfigOf } from "../../../targets/kube-client.ts";
+import { isTransientClusterError } from "../../cluster/retry.ts";
 import {
   createRunObjects,
   ifFound,
@@ -56,8 +58,8 @@ export class RunDeployment {
       } catch (error) {
         if (this.#closed.signal.aborted) return;
         signals.command.throwIfAborted();
-        if (!(error instanceof ApiException)) throw error;
-        throw new RunFailure(`the cluster rejected a request for run ${run}: ${apiErrorText(error)}`, { cause: error });
+        if (!(error instanceof ApiException || isTransientClusterError(error))) throw error;
+        throw new RunFailure(`a cluster request for run ${run} failed: ${apiErrorText(error)}`, { cause: error });
       }
     });
   }
@@ -100,9 +102,11 @@ export class RunDeployment {
   }
 
   async #updateNetwork(signals: InterruptSignals, images: Set<string>): Promise<Replay> {
-    const { stack, connection, loaded } = this.#inputs;
+    const { stack, connection, loaded, run } = this.#inputs;
     await stack.up(connection, loaded, signals, images);
-    return await this.#replay(await stack.recorded());
+    return await this.#replay(await stack.recorded()).catch((error: unknown) => {
+      throw new RunFailure(`run ${run} cannot be planned: ${messageOf(error)}`, { cause: error });
+    });
   }
 
   async #replay(recorded: RecordedStack): Promise<Replay> {

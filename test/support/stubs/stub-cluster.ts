@@ -1,7 +1,9 @@
 import { writeFile } from "node:fs/promises";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
+import { text as readText } from "node:stream/consumers";
 import { onTestFinished } from "vitest";
+import type { ObjectStore } from "./object-store.ts";
 
 const node = {
   metadata: { name: "one" },
@@ -26,6 +28,8 @@ export interface StubCluster {
   readonly data?: Readonly<Record<string, string>>;
   /** Objects of all namespaces, keyed by resource type, such as `pods` or `events`. */
   readonly items?: Readonly<Record<string, readonly object[]>>;
+  /** Serves all requests inside the namespace of an experiment. */
+  readonly store?: ObjectStore;
   /** Called before each response. */
   readonly onRequest?: (path: string) => void;
 }
@@ -35,6 +39,7 @@ export async function stubCluster({
   namespaces = {},
   data,
   items: extraItems,
+  store,
   onRequest,
 }: StubCluster = {}): Promise<string> {
   const responses: Readonly<Record<string, object>> = {
@@ -47,8 +52,9 @@ export async function stubCluster({
     "/apis/storage.k8s.io/v1/storageclasses": { items: extraItems?.storageclasses ?? [defaultStorageClass] },
     "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews": { status: { allowed: true } },
   };
-  const server = createServer((request, response) => {
-    const { pathname, searchParams } = new URL(request.url ?? "", "http://here");
+  const server = createServer(async (request, response) => {
+    const url = new URL(request.url ?? "", "http://here");
+    const { pathname, searchParams } = url;
     onRequest?.(pathname);
     const [, name = ""] = (searchParams.get("fieldSelector") ?? "").split("=");
     const uid = namespaces[name];
@@ -60,8 +66,10 @@ export async function stubCluster({
         : pathname.endsWith("/configmaps") && data !== undefined
           ? [{ metadata: { name: "stored-data" }, data }]
           : (extraItems?.[pathname.split("/").at(-1) ?? ""] ?? []);
-    response.writeHead(200, { "content-type": "application/json" });
-    response.end(JSON.stringify(responses[pathname] ?? { items }));
+    const stored = store?.respond(request.method ?? "GET", url, await readText(request));
+    const [status, body] = stored ?? [200, responses[pathname] ?? { items }];
+    response.writeHead(status, { "content-type": "application/json" });
+    response.end(JSON.stringify(body));
   });
   await new Promise<void>((done) => server.listen(0, "127.0.0.1", done));
   onTestFinished(() => new Promise<void>((done) => server.close(() => done())));

@@ -42,7 +42,11 @@ test("destroy deletes the stack's namespace from the cluster, and then destroys 
   });
   const { error, changes } = await destroyStack(await kubeconfig(server));
   expect(error).toBeUndefined();
-  expect(requestedPaths).toEqual(["/api/v1/namespaces", `/api/v1/namespaces/${namespace.name}`]);
+  expect(requestedPaths).toEqual([
+    "/api/v1/namespaces",
+    `/api/v1/namespaces/${namespace.name}`,
+    `/api/v1/namespaces/${namespace.name}/configmaps`,
+  ]);
   expect(changes).toEqual(["destroy"]);
 });
 
