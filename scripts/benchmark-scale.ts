@@ -11,8 +11,7 @@ import { registerBuiltInCheckers } from "../checkers/index.ts";
 import { registerBuiltInPresets } from "../presets/index.ts";
 import { loadExperiment } from "../schema/load.ts";
 import { freePorts } from "../test/support/ports.ts";
-import { kwokModule, kwokVersion, startFakeCluster } from "../test/support/stubs/fake-nodes.ts";
-import { exec } from "../toolchain/exec.ts";
+import { startFakeCluster } from "../test/support/stubs/fake-nodes.ts";
 import { OrreryHome } from "../toolchain/home.ts";
 import { type ProcessUsage, spawnMeasured } from "./benchmark-scale/measure.ts";
 import { simulatedRunId, simulateRun } from "./benchmark-scale/simulated-run.ts";
@@ -82,11 +81,6 @@ async function measureSize(members: number, folder: string, results: string) {
   }
 }
 
-await exec("kwok", ["--version"]).catch((cause: unknown) => {
-  throw new Error(`kwok is not on the PATH; install it with \`go install ${kwokModule}/cmd/kwok@${kwokVersion}\``, {
-    cause,
-  });
-});
 const sizes = process.argv.length > 2 ? process.argv.slice(2).map(Number) : [10, 100, 1_000];
 const results = await mkdtemp(join(tmpdir(), "orrery-scale-results-"));
 const all = [];

@@ -127,6 +127,11 @@ export class BareApiServer {
     });
   }
 
+  /** Returns the TLS certificate and key, with which a proxy can take this server's place. */
+  async serverIdentity() {
+    return { cert: this.#certificate, key: await readFile(join(this.#folder, "apiserver.key")) };
+  }
+
   /** Sends one request. An HTTP error status is returned, not thrown. */
   async send(method: string, path: string, body?: unknown, type = "application/json"): Promise<ApiResponse> {
     return await new Promise((resolve, reject) => {

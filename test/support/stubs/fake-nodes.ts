@@ -17,8 +17,8 @@ export interface FakeCluster {
   readonly stop: () => Promise<void>;
 }
 
-export const kwokModule = "sigs.k8s.io/kwok";
-export const kwokVersion = "v0.8.0";
+const kwokModule = "sigs.k8s.io/kwok";
+const kwokVersion = "v0.8.0";
 
 /** Returns the kwok options that load the default node and pod lifecycle stages from kwok's Go module. */
 async function stageOptions(): Promise<string[]> {
@@ -58,8 +58,18 @@ async function removeTerminatingPods(server: BareApiServer): Promise<() => Promi
   };
 }
 
-/** Starts a cluster with nodes in four zones and a volume for the conductor. `kwok` and `go` must be on the PATH. */
-export async function startFakeCluster(home: OrreryHome, folder: string, size: number): Promise<FakeCluster> {
+/** Starts a cluster with nodes in four zones and some volumes. `kwok` and `go` must be on the PATH. */
+export async function startFakeCluster(
+  home: OrreryHome,
+  folder: string,
+  size: number,
+  volumes = 1,
+): Promise<FakeCluster> {
+  await exec("kwok", ["--version"]).catch((cause: unknown) => {
+    throw new Error(`kwok is not on the PATH; install it with \`go install ${kwokModule}/cmd/kwok@${kwokVersion}\``, {
+      cause,
+    });
+  });
   const tools = await resolveTools(home, ["kubernetes"]);
   const stages = await stageOptions();
   const server = await BareApiServer.start(home, { controllers: true });
@@ -103,15 +113,17 @@ export async function startFakeCluster(home: OrreryHome, folder: string, size: n
       metadata: { name: "standard", annotations: { "storageclass.kubernetes.io/is-default-class": "true" } },
       provisioner: "kubernetes.io/no-provisioner",
     });
-    await create("/api/v1/persistentvolumes", {
-      metadata: { name: "results" },
-      spec: {
-        storageClassName: "standard",
-        capacity: { storage: "1Gi" },
-        accessModes: ["ReadWriteOnce"],
-        hostPath: { path: "/unused" },
-      },
-    });
+    for (let index = 0; index < volumes; index += 1) {
+      await create("/api/v1/persistentvolumes", {
+        metadata: { name: `volume-${index}` },
+        spec: {
+          storageClassName: "standard",
+          capacity: { storage: "1Gi" },
+          accessModes: ["ReadWriteOnce"],
+          hostPath: { path: "/unused" },
+        },
+      });
+    }
     await untilReady(server, size);
     stopRemoving = await removeTerminatingPods(server);
   } catch (error) {

@@ -32,17 +32,12 @@ function serveLog(query: URLSearchParams, response: ServerResponse): void {
   if (query.get("follow") !== "true") response.end();
 }
 
-/**
- * Forwards the conductor's requests to an API server with fake nodes. There is no kubelet, so the proxy serves the logs,
- * and simulates the container crash of a kill fault. Any other command succeeds without output.
- */
-export async function startKubeletProxy(api: BareApiServer) {
+/** Returns a listener that forwards requests to an API server as its administrator. */
+export function forwardTo(api: BareApiServer): RequestListener {
   const { clusters, users } = JSON.parse(api.kubeconfig());
   const { server: upstream, "certificate-authority-data": certificate } = clusters[0].cluster;
   const ca = Buffer.from(certificate, "base64");
-  const proxy = await listen((incoming, response) => {
-    const { pathname, searchParams } = new URL(incoming.url ?? "", upstream);
-    if (pathname.endsWith("/log")) return serveLog(searchParams, response);
+  return (incoming, response) => {
     const headers = { ...incoming.headers, authorization: `Bearer ${users[0].user.token}` };
     const forwarded = request(
       `${upstream}${incoming.url}`,
@@ -54,10 +49,23 @@ export async function startKubeletProxy(api: BareApiServer) {
     );
     incoming.pipe(forwarded).on("error", () => response.destroy());
     response.once("close", () => response.writableFinished || forwarded.destroy());
+  };
+}
+
+/**
+ * Forwards the conductor's requests to an API server with fake nodes. There is no kubelet, so the proxy serves the logs,
+ * and simulates the container crash of a kill fault. Any other command succeeds without output.
+ */
+export async function startKubeletProxy(api: BareApiServer) {
+  const forward = forwardTo(api);
+  const proxy = await listen((incoming, response) => {
+    const { pathname, searchParams } = new URL(incoming.url ?? "", "http://proxy");
+    if (pathname.endsWith("/log")) return serveLog(searchParams, response);
+    forward(incoming, response);
   });
   const sockets = new WebSocketServer({ server: proxy.server, handleProtocols: () => "v5.channel.k8s.io" });
   sockets.on("connection", async (client, { url = "" }) => {
-    if (new URL(url, upstream).searchParams.getAll("command").at(-1) === crashCommand.command.at(-1)) {
+    if (new URL(url, "http://proxy").searchParams.getAll("command").at(-1) === crashCommand.command.at(-1)) {
       const state = { terminated: { exitCode: 137, reason: "Error" } };
       const patch = [{ op: "replace", path: "/status/containerStatuses/0/state", value: state }];
       await api.send("PATCH", url.replace(/\/exec\?.*/, "/status"), patch, "application/json-patch+json");
