@@ -1,6 +1,6 @@
 /**
  * Measures how busy one command keeps many slots: `node scripts/benchmark-slots.ts [slots] [runs] [seconds of load]`. The
- * command, Pulumi, the control plane and the analysis are real. Nodes are simulated by kwok, and so is the load of each run.
+ * command, Pulumi, the control plane and the analysis are real. The nodes are kwok's, and the load of each run is simulated.
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -11,7 +11,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { registerBuiltInCheckers } from "../checkers/index.ts";
 import { sum } from "../targets/preflight/resource-requirements.ts";
 import { makeRunFolder } from "../test/support/results/results.ts";
-import { startFakeCluster } from "../test/support/stubs/fake-nodes.ts";
+import { type FakeCluster, startFakeCluster } from "../test/support/stubs/fake-nodes.ts";
 import { SimulatedConductors, type SimulatedLoad } from "../test/support/stubs/simulated-conductors.ts";
 import { run } from "../toolchain/exec.ts";
 import { OrreryHome } from "../toolchain/home.ts";
@@ -61,32 +61,42 @@ function printUtilization(loads: readonly SimulatedLoad[], slots: number, startM
 
 const [slots = 32, runs = 3 * slots, loadSeconds = 100] = process.argv.slice(2).map(Number);
 const name = `slots-${process.pid}`;
-await using cleanUp = new AsyncDisposableStack();
 const folder = await mkdtemp(join(tmpdir(), "orrery-slots-"));
-cleanUp.defer(() => rm(folder, { recursive: true, force: true }));
-await makeRunFolder(folder, {
-  experiment: name,
-  workers: 1,
-  ratePerSecond: 20,
-  warmupMs: 5_000,
-  measureMs: 1_000 * (loadSeconds - 5),
-  objectives: [{ metric: "lost_writes", max: 0 }],
-});
-const study = join(folder, "study.yaml");
-await writeFile(study, `{schema: orrery/study/v1, experiment: experiment.yaml, repeat: ${runs}}`);
 
-// Each network has three members and a conductor.
-const cluster = await startFakeCluster(OrreryHome.fromEnvironment(), folder, Math.ceil(slots / 8), 4 * slots);
-cleanUp.defer(cluster.stop);
-const conductors = await SimulatedConductors.start(cluster.server, folder);
-cleanUp.defer(conductors.stop);
-const kubeconfig = join(folder, "proxied-kubeconfig");
-await writeFile(kubeconfig, conductors.kubeconfig, { mode: 0o600 });
+async function measure({ server }: FakeCluster): Promise<void> {
+  await makeRunFolder(folder, {
+    experiment: name,
+    workers: 1,
+    ratePerSecond: 20,
+    warmupMs: 5_000,
+    measureMs: 1_000 * (loadSeconds - 5),
+    objectives: [{ metric: "lost_writes", max: 0 }],
+  });
+  const study = join(folder, "study.yaml");
+  await writeFile(study, `{schema: orrery/study/v1, experiment: experiment.yaml, repeat: ${runs}}`);
+  const images = ["kv", "driver", "fault-agent"].flatMap((image) => [
+    "--image",
+    `${image}=registry.example/${image}:1`,
+  ]);
+  const options = ["--parallel", String(slots), "--destroy", "--results", join(folder, "results"), ...images];
+  const conductors = await SimulatedConductors.start(server, folder);
+  try {
+    const kubeconfig = join(folder, "proxied-kubeconfig");
+    await writeFile(kubeconfig, conductors.kubeconfig, { mode: 0o600 });
+    const startMs = Date.now();
+    const mebibytes = await orrery(["study", study, ...options], kubeconfig);
+    printUtilization([...conductors.loads.values()], slots, startMs);
+    console.log(`peak memory of the command and Pulumi: ${Math.round(mebibytes)} MiB`);
+    await orrery(["destroy", name, "--remove"], kubeconfig);
+  } finally {
+    conductors.stop();
+  }
+}
 
-const images = ["kv", "driver", "fault-agent"].flatMap((image) => ["--image", `${image}=registry.example/${image}:1`]);
-const options = ["--parallel", String(slots), "--destroy", "--results", join(folder, "results"), ...images];
-const startMs = Date.now();
-const mebibytes = await orrery(["study", study, ...options], kubeconfig);
-printUtilization([...conductors.loads.values()], slots, startMs);
-console.log(`peak memory of the command and Pulumi: ${Math.round(mebibytes)} MiB`);
-await orrery(["destroy", name, "--remove"], kubeconfig);
+try {
+  // Each network has volumes for three members and a conductor.
+  const cluster = await startFakeCluster(OrreryHome.fromEnvironment(), folder, Math.ceil(slots / 8), 4 * slots);
+  await measure(cluster).finally(cluster.stop);
+} finally {
+  await rm(folder, { recursive: true, force: true });
+}

@@ -303,6 +303,8 @@ export const suites = {
       "cli/commands/{bisect,check,exec,open,pods}.ts",
     ],
   },
+  /** Several networks at once: a card that is killed and resumed, `gc`, and a CI job. */
+  parallel: { level: "all", include: e2e("parallel"), setup: ["cluster"], covers: ["cli/slots", "cli/studies"] },
   /** The `evm` preset on geth: nonces under faults, and a member that serves wrong state. */
   evm: {
     level: "all",

@@ -1,5 +1,5 @@
 import { findStudy, readStudy } from "../../analysis/study/folders.ts";
-import type { LoadedStudy } from "../../schema/study/load.ts";
+import { type LoadedStudy, needsOwnNetwork } from "../../schema/study/load.ts";
 import { type StudyRecord, startedRunsOf } from "../../schema/study/record.ts";
 import { stackName } from "../pulumi/find-stack.ts";
 import { storedSettings } from "../pulumi/stack-file.ts";
@@ -20,8 +20,11 @@ export async function initialRecord(
 ): Promise<StudyRecord> {
   const fresh = newStudyRecord(study, new Date());
   const folder = options.restart ? undefined : await findStudy(options.results, `${fresh.experiment}/${study.name}`);
-  const earlier = folder === undefined ? undefined : await readStudy(folder);
-  if (earlier?.experiment !== fresh.experiment) return fresh;
+  const stored = folder === undefined ? undefined : await readStudy(folder);
+  if (stored?.experiment !== fresh.experiment) return fresh;
+  // The mark on the stack shows whether the network is still the study's. Versions that do not write `running` set no mark.
+  const isMarked = needsOwnNetwork(study) && stored.running !== undefined;
+  const earlier = isMarked ? { ...stored, wasDeployed: undefined } : stored;
   const isSameStudy = earlier.digest === study.digest;
   if (isSameStudy && isStudyComplete(study, earlier)) return fresh;
   const reason = isSameStudy

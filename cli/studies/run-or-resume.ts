@@ -39,8 +39,8 @@ export async function runOrResumeStudy(
   session: Session,
 ): Promise<StudyResult> {
   const study = await withSupportedFaults(written, options, session);
-  // Other networks would distort the studies that measure speed.
-  const { parallel = needsOwnNetwork(study) ? "auto" : 1 } = options;
+  // Other networks would distort the studies that measure speed. Scripts expect a kept network under the experiment's name.
+  const { parallel = needsOwnNetwork(study) && options.keepFailed !== true ? "auto" : 1 } = options;
   const experiments = study.points.map(({ loaded }) => loaded);
   return await withClusterSlots({ parallel, experiments, options }, session, async (slots) => {
     const results = resolve(options.results);

@@ -109,10 +109,13 @@ describeWithDocker("kind", () => {
     expect(await pageStatus(fixture, controlPlane, `unknown.${domain}`)).toBe("404");
   });
 
-  test("a report card skips the power failure, because the volumes are folders", async () => {
+  test("a report card passes in two slots, and skips the power failure because the volumes are folders", async () => {
     const file = await write("card", kv("card", { measure: "20s" }));
     const results = join(fixture.folder, "results");
-    const card = await succeed(["check", file, "--only", "power-failure", "--results", results, ...options]);
+    const rows = ["--only", "restart-one,minority-partition,restart-all,power-failure", "--parallel", "2"];
+    const card = await succeed(["check", file, ...rows, "--results", results, ...options]);
+    expect(card).toContain("shared the cluster with up to 1 other network");
+    expect(await kubectl("get", "namespaces")).not.toContain("orrery-card");
     expect(card.replaceAll(/\s+/g, " ")).toMatch(/skipped power-failure .*volumes of \S+ are folders/);
   });
 

@@ -87,6 +87,7 @@ describeExtended("a program that is built from a working tree", () => {
       const versions = [`--good=${images[0]}`, `--bad=${images[4]}`, `--candidates=${images.join()}`];
       const { code, stdout, stderr } = await cli(
         "bisect",
+        "--parallel=3",
         file,
         "--fails",
         ...versions,

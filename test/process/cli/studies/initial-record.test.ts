@@ -58,6 +58,11 @@ test("a changed experiment does not inherit a network that may be the user's", a
   expect(await resume()).toEqual(restart(/the experiment, a file that it includes/, false));
 });
 
+test("a record does not claim a network if the mark on its stack can decide", async () => {
+  const { resume } = await unfinishedCard({ running: [] });
+  expect(await resume()).toEqual({ isResumed: true, ownsNetwork: false, message: "" });
+});
+
 test("a rebuild between two runs stops the card", async () => {
   const { study, options, earlier, program } = await unfinishedCard();
   class WithoutCluster extends StudyRuns {
