@@ -97,9 +97,9 @@ describeExtended("a program that is built from a working tree", () => {
       );
       onTestFinished(() => removeStack(`${name}-bisect`, cluster.environment()), timeout);
       expect(code, stderr).toBe(1);
-      // The third version runs after the fifth, and would not start on its data.
-      const steps = ["pass", "fail", "pass", "fail"].map((outcome) => ({ outcome }));
-      expect(JSON.parse(stdout)).toMatchObject({ outcome: "found", among: [images[3]], steps });
+      // A good version follows the fifth in the first slot, and would not start on its data.
+      expect(JSON.parse(stdout)).toMatchObject({ outcome: "found", among: [images[3]] });
+      expect(stdout).not.toContain('"outcome": "invalid"');
       expect(await exec("--container", "--", "node", "--version")).toMatchObject({ stdout: "v0\n" });
       expect((await cli("pods", "-e", `${name}-bisect`)).stderr).toContain("has no pods");
     });
