@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 use std::fs::{self, File};
-use std::io;
+use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 use std::thread::sleep;
 use std::time::{Duration, Instant};
@@ -16,6 +16,7 @@ use super::{Done, Hit, processes::Member};
 use crate::log;
 
 /// Folder of the node with what has been begun, for the agent that finishes it should this one be killed.
+/// The agents of all networks on the node share the folder, so an agent locks each file for as long as it is responsible.
 const BEGUN: &str = "/run/orrery-fault-agent";
 /// The kubelet has a second or two to come and end the processes of a pod that was deleted.
 const KUBELET: Duration = Duration::from_secs(5);
@@ -27,6 +28,8 @@ const PAUSE: Duration = Duration::from_millis(5);
 struct PowerFailure {
     member: Member,
     begun: Begun,
+    /// The locked file of `begun`. The kernel releases the lock if this agent is killed.
+    lock: Option<File>,
     /// For each volume, whether it was seen to take nothing any more.
     cut: Vec<bool>,
     /// The volumes have been mounted anew.
@@ -64,6 +67,7 @@ pub fn hit(member: Member) -> Result<Box<dyn Hit>, String> {
     let mut failure = PowerFailure {
         member,
         begun,
+        lock: None,
         cut: Vec::new(),
         is_over: true,
     };
@@ -78,7 +82,7 @@ impl PowerFailure {
         if self.look()?.contains(&true) {
             return Err(io::Error::other("a volume takes no files even before"));
         }
-        self.begun.keep(&self.member.processes)?;
+        self.lock = Some(self.begun.keep(&self.member.processes)?);
         self.is_over = false;
         self.stop()?;
         in_node(&self.member.processes, || {
@@ -233,11 +237,21 @@ impl Begun {
         Path::new(BEGUN).join(&self.uid)
     }
 
-    fn keep(&self, processes: &Path) -> io::Result<()> {
+    fn keep(&self, processes: &Path) -> io::Result<File> {
         in_node(processes, || {
             fs::create_dir_all(BEGUN)?;
-            fs::write(self.file(), serde_json::to_vec(self)?)
+            let mut file = File::create(self.file())?;
+            file.lock()?;
+            file.write_all(&serde_json::to_vec(self)?)?;
+            Ok(file)
         })
+    }
+
+    /// Takes over a power failure. Fails if a running agent is writing its file, holds it, or has just removed it.
+    fn adopt(path: &Path) -> io::Result<(Self, File)> {
+        let file = File::open(path)?;
+        file.try_lock()?;
+        Ok((serde_json::from_slice(&fs::read(path)?)?, file))
     }
 
     fn forget(&self, processes: &Path) -> io::Result<()> {
@@ -248,12 +262,10 @@ impl Begun {
 /// Ends the power failures of an agent that was killed.
 pub fn finish(processes: &Path) {
     let begun = in_node(processes, || {
-        let files = fs::read_dir(BEGUN)?.map(|file| fs::read(file?.path()));
-        files
-            .map(|text| Ok(serde_json::from_slice(&text?)?))
-            .collect::<io::Result<Vec<Begun>>>()
+        let files = fs::read_dir(BEGUN)?.map(|file| Begun::adopt(&file?.path()));
+        Ok(files.flatten().collect::<Vec<_>>())
     });
-    for begun in begun.unwrap_or_default() {
+    for (begun, lock) in begun.unwrap_or_default() {
         // usually there is no such folder, or no right to look at it
         let member = Member {
             processes: processes.to_owned(),
@@ -263,6 +275,7 @@ pub fn finish(processes: &Path) {
         drop(PowerFailure {
             member,
             begun,
+            lock: Some(lock),
             cut: Vec::new(),
             is_over: false,
         });

@@ -136,3 +136,18 @@ fn an_agent_ends_what_one_that_was_killed_has_begun() {
         fs::write(node.file("disk/new"), "").is_ok()
     });
 }
+
+#[test]
+fn a_new_agent_leaves_the_power_failure_of_a_running_agent_alone() {
+    let node = Node::start();
+    let mut agent = node.agent();
+    assert_eq!(cut(&mut agent).to_string(), CUT);
+    let _other = node.agent();
+    // An agent that took the failure over would wait 5 s for the kubelet before it mounts the disk.
+    for _ in 0..7 {
+        thread::sleep(Duration::from_secs(1));
+        assert_eq!(agent.ask(json!({ "seen": true }))["seen"].to_string(), CUT);
+        assert!(fs::write(node.file("disk/new"), "").is_err());
+    }
+    assert_eq!(agent.ask(json!({ "release": true }))["seen"].to_string(), CUT);
+}
