@@ -19,19 +19,12 @@ import { PodWatch } from "./pod-watch.ts";
 import { checkPrometheus } from "./prometheus.ts";
 import { RequestError } from "./request-error.ts";
 import { initialRunState, type RunState, type RunStore } from "./result-store.ts";
-import { runDeadlineMs, runDurationMs } from "./run-times.ts";
+import { runDeadlineMs, runDurationMs, startLeadMs } from "./run-times.ts";
 import { RunWorkers } from "./run-workers.ts";
 import { prepareFaults, type RunDependencies, ScheduledFaults } from "./scheduled-faults.ts";
 import { RunVersions } from "./upgrades/run-versions.ts";
 import { SecondStartBarrier } from "./upgrades/second-start-barrier.ts";
 
-/**
- * The delay between the last worker joining and the start. Each worker needs it to learn the start time and measure its
- * clock offset.
- */
-const startLeadMs = 1_500;
-/** The start delay for runs that change links. It is longer because the unmodified links are measured first. */
-const startLeadWithLinksMs = 5_000;
 /** How long unfinished faults may continue after all workers are done. */
 const faultGraceMs = 5_000;
 
@@ -275,8 +268,7 @@ export class Run {
     }
     // On a busy machine, the watch can list the pods only after the start. They would then count as absent.
     await PodWatch.recordOnce(this.spec.pods, this.#state.pods, { ...this.#dependencies, save: hooks.save });
-    const leadMs = this.spec.linkAgents === undefined ? startLeadMs : startLeadWithLinksMs;
-    const startAtMs = Math.ceil(this.#dependencies.now() + leadMs);
+    const startAtMs = Math.ceil(this.#dependencies.now() + startLeadMs(this.spec));
     this.#state.startAtMs = startAtMs;
     await this.#save();
     if (this.#over.signal.aborted) return;

@@ -6,7 +6,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { messageOf } from "../../schema/errors.ts";
 import {
   type AwaitStep,
   type ClockStep,
@@ -72,6 +71,8 @@ try {
   await steps[step as keyof SetupSteps](JSON.parse(settings));
   process.exit(0);
 } catch (error) {
+  // This module loads the schema library, which would slow down every member start.
+  const { messageOf } = await import("../../schema/errors.ts");
   process.stderr.write(`${messageOf(error)}\n`);
   process.exit(1);
 }

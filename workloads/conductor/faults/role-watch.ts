@@ -69,21 +69,21 @@ export class RoleWatch {
       while (!this.#ended.signal.aborted && !this.#focused.has(endpoint.pod)) {
         const member = await this.#query(endpoint);
         // In a system without leaders, further responses add little and would take CPU from the members.
-        const isSettled = isLarge && member !== undefined && member.leader === undefined;
+        const isSettled = member !== undefined && member.leader === undefined;
         await this.#sleep(pollIntervalMs(this.#size) * (isSettled ? 20 : 1));
       }
     });
   }
 
-  /** Polls a fault's targets more often than the rest of a large network, so that even a short outage is detected. */
+  /** Polls a fault's targets more often than the rest of the network, so that even a short outage is detected. */
   focus(endpoints: readonly Endpoint[]): void {
-    if (roleSweepMs(this.#size) === 0) return;
+    const leastMs = roleSweepMs(this.#size) === 0 ? pollIntervalMs(this.#size) : minFocusIntervalMs;
     for (const endpoint of endpoints) {
       this.#focused.add(endpoint.pod);
       const follow = async () => {
         while (!this.#ended.signal.aborted) {
           await this.#query(endpoint);
-          await this.#sleep(Math.max(minFocusIntervalMs, pollIntervalMs(endpoints.length)));
+          await this.#sleep(Math.max(leastMs, pollIntervalMs(endpoints.length)));
         }
       };
       this.#loops.push(follow());
