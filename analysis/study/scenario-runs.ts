@@ -58,13 +58,22 @@ export function nextTimingOf(scenario: Scenario, plan: ScenarioPlan, runs: reado
   const baseline = runsOfScenario(baselineScenario, runs).find(({ verdict }) => verdict === "pass");
   const measured = Math.ceil((baseline?.record.values[metric] ?? 0) / gapPerScaleMs);
   const scale = Math.max(plan.scale, Math.min(measured, maxMeasuredScale));
-  const kind = scenario.standard?.fault?.kind;
-  const { erases, startsLate }: Partial<FaultTraits> = kind === undefined ? {} : faultTraits[kind];
-  const allowanceMs = restartAllowanceMs(erases !== undefined || startsLate ? runs : []);
+  const allowanceMs = allowanceMsOf(scenario, runs);
   const invalid = runsOfScenario(scenario.name, runs).filter(({ verdict }) => verdict === "invalid");
   const attempts = 1 + invalid.filter((run) => !hasSlowRestart(run)).length;
   const usualGapMs = baseline && Math.max(1, Math.ceil(baseline.record.values[plan.blockGapMetric ?? "halt"] ?? 0));
   return { scale, afterMs: Math.round(attempts * (allowanceMs + recoveredLoadMs * scale)), usualGapMs };
+}
+
+/**
+ * Returns the time that a network may need to serve again after a scenario's fault. The recovery phase cannot replace
+ * this time, because linearizability and the objectives cover only the measured load.
+ */
+function allowanceMsOf({ standard }: Scenario, runs: readonly StudyRun[]): number {
+  const kind = standard?.fault?.kind;
+  const { erases, startsLate }: Partial<FaultTraits> = kind === undefined ? {} : faultTraits[kind];
+  if (erases !== undefined || startsLate) return restartAllowanceMs(runs);
+  return standard?.leavesQuorum ? 0 : restartAllowance.leastMs;
 }
 
 function restartAllowanceMs(runs: readonly StudyRun[]): number {

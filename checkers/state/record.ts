@@ -26,6 +26,8 @@ import { WholeAnswerCheck } from "./whole-answer-check.ts";
 /** Each member is polled twice a second, and less often in a large network. */
 const pollIntervalMs = (members: number): number => Math.max(500, 40 * members);
 const pollsPerRound = 4;
+/** The interval for testing whether the last checks are finished, which sends no request. */
+const finishPollMs = 100;
 /** Rounds are less frequent in a long run, which limits the size of the observations. */
 const maxRounds = 300;
 
@@ -104,8 +106,9 @@ class StateRecorder implements BuiltInRecorder {
     this.#observed.end = { atMs: this.#nowMs, height: this.#peakFinal };
     const required = this.#checks.filter(({ property }) => !this.#settings.waived.includes(property));
     const isFinished = () => required.every((check) => this.#members.every(({ member }) => check.isFinished(member)));
-    do await this.#sleep(this.#pollMs, stop);
-    while (!stop.aborted && this.#nowMs < limitMs && !isFinished());
+    this.#startRoundIfDue();
+    await this.#sleep(this.#pollMs, stop);
+    while (!stop.aborted && this.#nowMs < limitMs && !isFinished()) await this.#sleep(finishPollMs, stop);
   }
 
   async finish() {

@@ -14,6 +14,7 @@ import { endOfStart, isUndisturbed } from "../../shared/liveness/timeline.ts";
 import { exemptValidators, nameOfValidator } from "../signed-blocks.ts";
 import type { ChainContext } from "./context.ts";
 import type { SeatedBlock, Seating } from "./seats.ts";
+import { excuseSync } from "./sync.ts";
 
 export interface Duty extends Subject {
   readonly validator: string;
@@ -70,7 +71,7 @@ export function dutyOutcomes({ blocks, validators }: Seating, context: ChainCont
         }),
       );
     });
-  const outcomes = judgeRecovery(duties, timeline).sort(
+  const outcomes = excuseSync(judgeRecovery(duties, timeline), context).sort(
     (one, other) => bySeverity(one, other) || other.subject.duty.localeCompare(one.subject.duty),
   );
   const absent = new Set(outcomes.flatMap(({ state, subject }) => (state === "held" ? [] : subject.validator)));
@@ -113,7 +114,11 @@ function proposalsOf(validator: string, seated: readonly SeatedBlock[], turnBloc
       ? { ...doneEvent(atMs), good: 1 / turnBlocks }
       : { ...failedEvent(atMs), bad: oddsOf(shares.get(seats)) / oddsOf(expectedShare) / turnBlocks },
   );
-  return [{ duty: "propose", events, expectedShare }];
+  // A validator that still votes has missed nothing until the others have had their turns.
+  const sinceTurn = turns.findLastIndex(({ proposer }) => proposer === validator) + 1;
+  const isOnSchedule = turns.length - sinceTurn <= Math.round(turnBlocks / oddsOf(expectedShare));
+  const awaitsTurn = sinceTurn > 0 && isOnSchedule && turns.at(-1)?.signers.includes(validator);
+  return [{ duty: "propose", events: awaitsTurn ? events.slice(0, sinceTurn) : events, expectedShare }];
 }
 
 /** The largest number of votes in a block of one validator set. Sets of the same size with equal weights share it. */

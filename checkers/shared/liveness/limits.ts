@@ -31,6 +31,8 @@ export const limits = {
   /** The shortest time for which a strict subject must work after a relapse, and the longest for any subject. */
   minHoldMs: 20_000,
   maxHoldMs: 70_000,
+  /** A validator that had to sync after the faults must work for this time once it has caught up. */
+  afterSyncMs: 15_000,
 
   /** A difference in shares is suspect below this probability, and proved below the next. */
   suspicionLevel: 0.01,

@@ -242,7 +242,7 @@ export async function judgeSimulated(chain: SimulatedChain, seed = 1) {
   if (chain.operations) spec.chain.operations = chain.operations;
   const recordings = await recordLoad(spec, clock, reader, chain.workers, send, chain);
   const phases = { ...spec.phases, measureMs: chain.plannedMeasureMs ?? spec.phases.measureMs };
-  return await judgeRecordings({ ...spec, phases }, recordings, chain);
+  return { ...(await judgeRecordings({ ...spec, phases }, recordings, chain)), endedAtMs: clock.nowUs() / 1000 };
 }
 
 /** Returns the times at which a worker sends a transaction, if the recovery phase lasts to its limit. */

@@ -281,7 +281,8 @@ describe("a report card", () => {
     }));
     const { faults, workload } = stepOf("minority-partition")?.loaded.experiment ?? {};
     expect(faults).toMatchObject([{ at: 20_000, for: 100_000 }]);
-    expect(workload?.phases.measure).toBe(120_000 + 10_000 + 60_000);
+    expect(workload?.phases.measure).toBe(120_000 + 60_000);
+    expect(stepOf("split")?.loaded.experiment.workload.phases.measure).toBe(80_000 + 10_000 + 60_000);
     expect(stepOf("restart-all")?.loaded.experiment.workload.phases.measure).toBe(20_000 + 90_000 + 60_000);
     expect(studyText(record)).toContain("multiplied by 4");
     expect(reportCardRows(record)[1]?.result).toContain("The restart took 60 s.");

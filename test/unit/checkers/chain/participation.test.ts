@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { BlockValidators } from "../../../../workloads/core/connector.ts";
-import { judgeSimulated, plainChain, type SimulatedChain } from "../../../support/chains/simulated-chain.ts";
+import { judgeSimulated, loadToMs, plainChain, type SimulatedChain } from "../../../support/chains/simulated-chain.ts";
 
 const all = ["v0", "v1", "v2", "v3"];
 const without = (name: string): string[] => all.filter((other) => other !== name);
@@ -37,6 +37,12 @@ test("a validator that never signs again fails the run and is named as its membe
 test("the run waits for a validator that resumes after the load", async () => {
   const { verdict, texts } = await judge((height) => (height > 90 ? signedBy(all, height) : v3FallsSilent(height)));
   expect([verdict, texts.participation]).toEqual(["pass", "4 validators signed at the end of the load"]);
+});
+
+test("the run does not wait for another turn of validators that vote and have missed no turn", async () => {
+  const { verdict, endedAtMs } = await judge((height) => signedBy(all, height), { blockMs: 1_000, operations: [] });
+  expect(verdict).toBe("pass");
+  expect(endedAtMs).toBeLessThan(loadToMs + 1_000);
 });
 
 test("a validator that is silent for too few blocks makes the run invalid", async () => {

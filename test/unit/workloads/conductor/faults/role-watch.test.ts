@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { RoleWatch } from "../../../../../workloads/conductor/faults/role-watch.ts";
 
-const endpoints = [0, 1].map((ordinal) => ({ ordinal, pod: `member-${ordinal}`, url: "" }));
+const endpoints = [0, 1].map((ordinal) => ({ group: "member", ordinal, pod: `member-${ordinal}`, url: "" }));
 
 /** Counts the queries to the other member while a fault's target is queried 12 times. */
 async function queriesToBystander(view: { readonly leader?: null }): Promise<number> {
