@@ -24,6 +24,7 @@ registerBuiltInPresets();
  * - `rootSecret`: the secret that `orrery init` generates
  * - `run`: the ID of the run to execute; if absent, only the network is deployed
  * - `expires`: the time at which the network's `ttl` expires
+ * - `slotOf`: marks a temporary network, which `orrery gc` may destroy once its command has ended
  */
 const config = new pulumi.Config("orrery");
 // Pulumi runs a program in the folder of its `main` file, which is <project>/stacks.

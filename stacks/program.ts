@@ -62,7 +62,18 @@ export async function deployExperiment(loaded: LoadedExperiment, options: Progra
 
 /** @throws EnvironmentError for unknown `orrery:` configuration keys, which would have no effect */
 function requireKnownKeys(): void {
-  const known = ["experiment", "set", "target", "context", "images", "options", "rootSecret", "run", "expires"];
+  const known = [
+    "experiment",
+    "set",
+    "target",
+    "context",
+    "images",
+    "options",
+    "rootSecret",
+    "run",
+    "expires",
+    "slotOf",
+  ];
   const keys = Object.keys(pulumi.runtime.allConfig()).filter((key) => key.startsWith("orrery:"));
   const unknown = keys.filter((key) => !known.includes(key.replace("orrery:", "")));
   if (unknown.length > 0) {
