@@ -161,7 +161,8 @@ export async function executeRun(request: RunRequest): Promise<RunOutcome> {
     // Deploy. `orrery watch` and a resumed study find the run in the stack's configuration.
     await stack.configure({ run });
     const loadStarted = new AbortController();
-    const deployed = deployment.execute(loadStarted.signal);
+    // The judge loads while the drivers start. The later import reports any error.
+    const deployed = deployment.execute(loadStarted.signal, () => void importJudge().catch(() => undefined));
 
     // Load.
     const { completed, nodes, failure } = await superviseLoad(request, {
@@ -206,6 +207,9 @@ export async function resumeRun(request: RunRequest): Promise<RunOutcome | undef
   return outcome;
 }
 
+/** These modules are imported lazily, because they load slowly. */
+const importJudge = () => Promise.all([import("./judge/judge.ts"), import("./collect/diagnostics.ts")]);
+
 async function collectAndJudge(
   request: RunRequest,
   conductor: ConductorClient,
@@ -214,9 +218,7 @@ async function collectAndJudge(
 ) {
   try {
     const collected = await collect(request, conductor, completed, nodes);
-    // Imported lazily, because they load slowly and are not needed earlier.
-    const { judgeRun } = await import("./judge/judge.ts");
-    const { collectDiagnostics } = await import("./collect/diagnostics.ts");
+    const [{ judgeRun }, { collectDiagnostics }] = await importJudge();
     return await judgeRun(collected.folder, null, (analysis) =>
       collectDiagnostics(request, conductor, collected, analysis),
     );

@@ -45,16 +45,19 @@ export class RunDeployment {
    * Deploys the run, and waits until its drivers have exited or {@link close} is called.
    *
    * @param loadStarted Ends the monitoring of pod startup, because faults may stop pods from then on
+   * @param onCreated Called once the Job exists
    * @throws RunFailure if the network does not start or a driver fails
    */
-  async execute(loadStarted: AbortSignal): Promise<void> {
+  async execute(loadStarted: AbortSignal, onCreated?: () => void): Promise<void> {
     const { run, console } = this.#inputs;
     await withStartupWatch(this.#inputs, loadStarted, async (signals, images) => {
       const signal = AbortSignal.any([signals.command, signals.children, this.#closed.signal]);
       try {
         const replay = (await this.#reuseNetwork()) ?? (await this.#updateNetwork(signals, images));
         for (const image of imagesIn([replay.network, replay.run])) images.add(image);
-        await waitForJob(this.#place, await this.#startDrivers(replay, signal), { signal, warn: console.warn });
+        const job = await this.#startDrivers(replay, signal);
+        onCreated?.();
+        await waitForJob(this.#place, job, { signal, warn: console.warn });
       } catch (error) {
         if (this.#closed.signal.aborted) return;
         signals.command.throwIfAborted();
