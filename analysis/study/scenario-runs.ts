@@ -55,7 +55,9 @@ const restartAllowance = { leastMs: 10_000, factor: 1.5 };
  */
 export function nextTimingOf(scenario: Scenario, plan: ScenarioPlan, runs: readonly StudyRun[]): ScenarioTiming {
   const { blockGapMetric: metric = "" } = plan;
-  const baseline = runsOfScenario(baselineScenario, runs).find(({ verdict }) => verdict === "pass");
+  const passed = runsOfScenario(baselineScenario, runs).filter(({ verdict }) => verdict === "pass");
+  // A lack of CPU lengthens the pauses, which would make the other scenarios more lenient.
+  const baseline = passed.find(({ lackedCpu }) => !lackedCpu) ?? passed[0];
   const measured = Math.ceil((baseline?.record.values[metric] ?? 0) / gapPerScaleMs);
   const scale = Math.max(plan.scale, Math.min(measured, maxMeasuredScale));
   const allowanceMs = allowanceMsOf(scenario, runs);

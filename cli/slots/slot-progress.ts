@@ -35,6 +35,7 @@ export class SlotProgress {
   finishRun(slot: number): void {
     this.#finishedRuns += 1;
     this.begin(slot, "waiting");
+    if (this.#timer === undefined && this.#finishedRuns > 1) this.#console.info(this.#pace);
   }
 
   remove(slot: number): void {
@@ -48,7 +49,7 @@ export class SlotProgress {
   }
 
   /** Returns a text such as `7 runs finished, 190 an hour`. */
-  get pace(): string {
+  get #pace(): string {
     const perHour = Math.round((this.#finishedRuns * 3_600_000) / Math.max(1, Date.now() - this.#startedMs));
     return `${plural(this.#finishedRuns, "run")} finished${perHour > 0 ? `, ${perHour} an hour` : ""}`;
   }
@@ -77,6 +78,6 @@ export class SlotProgress {
     const lines = slots.map(([slot, { label, status }]) =>
       `  slot ${String(slot).padStart(digits)}  ${label.padEnd(width)}  ${status}`.trimEnd(),
     );
-    return [this.outlook === undefined ? this.pace : `${this.pace} · ${this.outlook()}`, ...lines].join("\n");
+    return [this.outlook === undefined ? this.#pace : `${this.#pace} · ${this.outlook()}`, ...lines].join("\n");
   }
 }

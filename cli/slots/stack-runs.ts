@@ -16,7 +16,7 @@ import { configureStack, storedSettings } from "../pulumi/stack-file.ts";
 import { destroyAfterRuns } from "../stages/clean-up/clean-up.ts";
 import type { RunOutcome } from "../stages/judge/judge.ts";
 import { programConfig } from "../stages/prepare/stack.ts";
-import { preparePulumi } from "../stages/prepare/target.ts";
+import { preparePulumi, targetName } from "../stages/prepare/target.ts";
 import type { ReadyStack, RunRequest } from "../stages/request.ts";
 import { setUp } from "../stages/run.ts";
 import type { ResultsOptions, Session } from "../terminal/session.ts";
@@ -109,7 +109,9 @@ export class StackRuns {
     const name = stackName(loaded.experiment.name, options);
     const { slotOf, target } = await storedSettings(name);
     if (number > 1 && slotOf === undefined && target !== undefined) await requireEmptyStack(name, session);
-    const ready = await setUp(loaded, { ...options, slotOf, discardData: this.ownsData }, session);
+    // Only the first slot reports which target it has chosen.
+    const chosen = number > 1 && { target: targetName(options) };
+    const ready = await setUp(loaded, { ...options, ...chosen, slotOf, discardData: this.ownsData }, session);
     this.#opened = { ...ready, wasDeployed: this.wasDeployed ?? (ready.wasDeployed && slotOf === undefined) };
     this.#deployment = deploymentKeyOf(written);
     const isTemporary = this.ownsData && (number > 1 || options.destroy === true);

@@ -92,20 +92,16 @@ export async function runSearch(
   for (const { marks } of startedRunsOf(initialRecord)) search.started(proposalOf(marks));
   const source: RunSource = {
     repeatsAfterError: true,
-    next({ number, previous }, { slots }) {
+    next({ previous }, { slots }) {
       const proposal = search.propose(slots);
       if (proposal === undefined) return undefined;
       const { schedule } = proposal;
-      // An interrupted command may have left a damaged network in the first slot.
-      const isInherited = number === 1 && initialRecord.wasDeployed === false;
       return {
         settings: scheduleSettings(schedule, frame),
         label: describeSchedule(schedule),
         loadMs: schedule.measureMs,
         needsNewNetwork:
-          previous === undefined
-            ? isInherited
-            : needsNewNetwork(proposalOf(previous).schedule, findingsOf(previous), schedule),
+          previous !== undefined && needsNewNetwork(proposalOf(previous).schedule, findingsOf(previous), schedule),
         marks: marksOf(proposal),
       };
     },

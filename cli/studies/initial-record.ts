@@ -29,7 +29,7 @@ export async function initialRecord(
   if (isSameStudy && isStudyComplete(study, earlier)) return fresh;
   const reason = isSameStudy
     ? await programChange(study, earlier, options)
-    : "the experiment, a file that it includes, or the study's settings changed";
+    : "the experiment, a file that it includes, the study's settings or the version of Orrery changed";
   if (reason === undefined) return earlier;
   console.info(`starting from scratch, without the runs of ${earlier.study}/${earlier.id}: ${reason}`);
   const wouldDestroy = isSameStudy && destroysAtEnd(study, options);

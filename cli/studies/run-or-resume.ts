@@ -103,10 +103,10 @@ async function runInSlots(
   if (isFaultStudy(study))
     await runSearch(study, stored.record, { ...dependencies, folder: options.found ?? "found", file });
   else await (study.scenarios ? runScenarios : runStudy)(study, stored.record, dependencies);
-  console.info(slots.progress.pace);
 
   const { wasDeployed } = stored.record;
   const destroys = kept?.slot !== 1 && destroysAtEnd(study, options);
+  slots.progress.begin(1, "finished");
   await allFinished([runnerOf(1).close(destroys, wasDeployed === true), slots.releaseCopies()]);
   // If a network of this name exists when the study continues, it is the user's.
   if ((destroys || kept?.slot === 1) && wasDeployed === false)

@@ -121,6 +121,7 @@ class StudyLoop {
     console.info(`${run} was in progress when the previous command stopped: ${text}`);
     progress?.begin(slot, `collecting ${run}`);
     await this.#finish(started, await runner.recover({ ...started, loaded: this.#study.experimentWith(settings) }));
+    progress?.begin(slot, "waiting");
   }
 
   async #finish(started: StartedRun, result: StudyRun | undefined): Promise<void> {

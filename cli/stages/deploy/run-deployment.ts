@@ -53,7 +53,10 @@ export class RunDeployment {
     await withStartupWatch(this.#inputs, loadStarted, async (signals, images) => {
       const signal = AbortSignal.any([signals.command, signals.children, this.#closed.signal]);
       try {
-        const replay = (await this.#reuseNetwork()) ?? (await this.#updateNetwork(signals, images));
+        const reused = await this.#reuseNetwork();
+        const replay = reused ?? (await this.#updateNetwork(signals, images));
+        // A network is reused only after a run that succeeded, whose drivers send nothing more.
+        if (reused === undefined) await waitForEarlierDrivers(this.#place, signal);
         for (const image of imagesIn([replay.network, replay.run])) images.add(image);
         const job = await this.#startDrivers(replay, signal);
         onCreated?.();
@@ -121,7 +124,6 @@ export class RunDeployment {
     const { loaded, run } = this.#inputs;
     await this.#lock.acquire(run, 1000 * runDeadlineSeconds(loaded.experiment));
     await removeRunObjects(this.#place);
-    await waitForEarlierDrivers(this.#place, signal);
     signal.throwIfAborted();
     const objects = replay.run.map(({ inputs }) => inputs);
     return await createRunObjects(this.#place, objects);

@@ -14,6 +14,9 @@ const maxQueriesPerSecond = 200;
 /** The minimum interval between two queries to a fault's target in a large network. */
 const minFocusIntervalMs = 500;
 
+/** Queries slow down while no answer changes. The time of the next change is still exact to this share of the wait for it. */
+const backOff = { share: 0.02, maxMs: 125 };
+
 const pollIntervalMs = (members: number): number => Math.max(pollMs, (1000 * members) / maxQueriesPerSecond);
 
 /**
@@ -50,6 +53,7 @@ export class RoleWatch {
   readonly #query: (endpoint: Endpoint) => Promise<Member | undefined>;
   readonly #focused = new Set<string>();
   readonly #ended = new AbortController();
+  #changedAtMs = performance.now();
   #lastSilentAtMs = new Map<string, number>();
 
   constructor(endpoints: readonly Endpoint[], role: RoleQuery, now: () => number) {
@@ -59,6 +63,8 @@ export class RoleWatch {
     setMaxListeners(0, this.#ended.signal);
     this.#query = async (endpoint) => {
       const member = await role(endpoint, members);
+      const before = this.#views.get(endpoint.pod);
+      if (before?.pod !== member?.pod || before?.leader !== member?.leader) this.#changedAtMs = performance.now();
       this.#views.set(endpoint.pod, member);
       if (member === undefined) this.#lastSilentAtMs.set(endpoint.pod, now());
       return member;
@@ -77,6 +83,7 @@ export class RoleWatch {
 
   /** Polls a fault's targets more often than the rest of the network, so that even a short outage is detected. */
   focus(endpoints: readonly Endpoint[]): void {
+    this.#changedAtMs = performance.now();
     const leastMs = roleSweepMs(this.#size) === 0 ? pollIntervalMs(this.#size) : minFocusIntervalMs;
     for (const endpoint of endpoints) {
       this.#focused.add(endpoint.pod);
@@ -91,7 +98,8 @@ export class RoleWatch {
   }
 
   async #sleep(ms: number): Promise<void> {
-    await pause(ms, this.#ended.signal);
+    const backOffMs = Math.min(backOff.maxMs, backOff.share * (performance.now() - this.#changedAtMs));
+    await pause(Math.max(ms, backOffMs), this.#ended.signal);
   }
 
   /** Whether every member has been queried at least once. */
