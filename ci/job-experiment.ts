@@ -1,3 +1,4 @@
+import { allFinished } from "../analysis/all-finished.ts";
 import { type CompareOptions, compareRuns } from "../analysis/compare/compare.ts";
 import { comparisonHeadline, renderComparisonMarkdown } from "../analysis/compare/render-comparison.ts";
 import { conclusion } from "../analysis/report/conclusion.ts";
@@ -7,7 +8,6 @@ import { isFailingProperty } from "../analysis/verdict.ts";
 import { InputError, messageOf, RunFailure } from "../schema/errors.ts";
 import type { Baseline, RunRecord } from "../schema/results/comparison.ts";
 import type { Summary } from "../schema/results/summary.ts";
-import { allFinished } from "../toolchain/parallel.ts";
 import { type FileResult, noResult, worstVerdict } from "./job-result.ts";
 
 export interface JudgedRun {

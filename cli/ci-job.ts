@@ -1,4 +1,5 @@
 import { join, resolve } from "node:path";
+import { allFinished } from "../analysis/all-finished.ts";
 import { studyHeadline, studyOutcome } from "../analysis/study/outcome.ts";
 import { reportCardSuite } from "../analysis/study/report-card-formats.ts";
 import { renderStudyMarkdown } from "../analysis/study/reports.ts";
@@ -12,7 +13,6 @@ import { readTextFile } from "../schema/files/text-file.ts";
 import type { LoadedExperiment } from "../schema/load.ts";
 import { type LoadedStudy, loadStudy } from "../schema/study/load.ts";
 import { isStudy } from "../schema/study/study.ts";
-import { allFinished } from "../toolchain/parallel.ts";
 import { readExperiment } from "./read-experiment.ts";
 import { withClusterSlots } from "./slots/cluster-slots.ts";
 import { newNetworkRunners } from "./slots/new-network-runs.ts";

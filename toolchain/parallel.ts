@@ -41,9 +41,3 @@ const compilerBytes = 2 * 1024 ** 3;
 export function hasMemoryForTwoCompilers(memory: number = process.availableMemory()): boolean {
   return memory >= 2 * availableParallelism() * compilerBytes;
 }
-
-/** Works like `Promise.all`, but also waits for the other work if one part fails. */
-export async function allFinished<Result>(work: readonly Promise<Result>[]): Promise<Result[]> {
-  await Promise.allSettled(work);
-  return await Promise.all(work);
-}

@@ -1,5 +1,5 @@
 import type { Summary } from "../../schema/results/summary.ts";
-import { allFinished } from "../../toolchain/parallel.ts";
+import { allFinished } from "../all-finished.ts";
 import { type BisectResult, searchVersions } from "./bisect.ts";
 
 /** The result of one run. `run` is null if it ended without a verdict, which counts as invalid. */

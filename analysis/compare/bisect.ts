@@ -1,5 +1,5 @@
 import type { Comparison, RunRecord } from "../../schema/results/comparison.ts";
-import { allFinished } from "../../toolchain/parallel.ts";
+import { allFinished } from "../all-finished.ts";
 import { type CompareOptions, compareRuns } from "./compare.ts";
 import { defaultSignificanceOptions } from "./significance.ts";
 

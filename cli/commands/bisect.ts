@@ -1,6 +1,7 @@
 import { readFile } from "node:fs/promises";
 import { resolve } from "node:path";
 import { Option } from "commander";
+import { allFinished } from "../../analysis/all-finished.ts";
 import { type BisectOptions, type BisectResult, type BisectStep, bisect } from "../../analysis/compare/bisect.ts";
 import {
   bisectFailure,
@@ -16,7 +17,6 @@ import { fileInputError, RunFailure } from "../../schema/errors.ts";
 import { exitCodes } from "../../schema/exit-codes.ts";
 import { visibleText } from "../../schema/logs/line-matcher.ts";
 import type { RunRecord } from "../../schema/results/comparison.ts";
-import { allFinished } from "../../toolchain/parallel.ts";
 import { readExperiment } from "../read-experiment.ts";
 import { parallelOption } from "../slots/parallel-option.ts";
 import { type VersionOptions, type VersionRuns, withVersionRuns } from "../studies/version-runs.ts";

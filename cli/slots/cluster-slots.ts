@@ -1,8 +1,9 @@
 /** The slots of one command on a cluster: their pool, their stacks and their progress. */
+
+import { allFinished } from "../../analysis/all-finished.ts";
 import { lackedCpu } from "../../analysis/checks/cpu-starvation.ts";
 import { isFailingProperty } from "../../analysis/verdict.ts";
 import { messageOf } from "../../schema/errors.ts";
-import { allFinished } from "../../toolchain/parallel.ts";
 import { stackName } from "../pulumi/find-stack.ts";
 import type { RunOutcome } from "../stages/judge/judge.ts";
 import type { RunRequest } from "../stages/request.ts";

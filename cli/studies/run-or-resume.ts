@@ -1,9 +1,9 @@
 import { resolve } from "node:path";
+import { allFinished } from "../../analysis/all-finished.ts";
 import { writeStudy } from "../../analysis/study/folders.ts";
 import { writeStudyReports } from "../../analysis/study/reports.ts";
 import { type LoadedStudy, needsOwnNetwork } from "../../schema/study/load.ts";
 import { type StudyRecord, type StudyRun, startedRunsOf } from "../../schema/study/record.ts";
-import { allFinished } from "../../toolchain/parallel.ts";
 import { type ClusterSlots, withClusterSlots } from "../slots/cluster-slots.ts";
 import type { ResultsOptions, Session } from "../terminal/session.ts";
 import { isFaultStudy, runSearch } from "./fault-search.ts";

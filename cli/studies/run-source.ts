@@ -24,7 +24,7 @@ export interface StudyState {
   readonly slots: number;
   /** The mean time that this command's runs took in addition to their load. */
   readonly overheadMs: number;
-  /** The time that the runs in progress have taken so far, in total. */
+  /** The time that the runs in progress have taken so far, in total. Each counts with at most the duration of its load. */
   readonly runningMs: number;
 }
 
@@ -58,5 +58,11 @@ export interface RunSource {
 }
 
 /** Estimates the time that the slots need for some work, which includes the runs in progress. */
-export const sharedTimeMs = (work: { runs: number; ms: number }, { slots, runningMs }: StudyState): number =>
-  Math.max(0, work.ms - runningMs) / Math.max(1, Math.min(slots, work.runs));
+export function sharedTimeMs(
+  { runs, ms }: { runs: number; ms: number },
+  { slots, running, runningMs }: StudyState,
+): number {
+  const sharedMs = (ms - runningMs) / Math.max(1, Math.min(slots, runs));
+  // No number of slots shortens a run that has not started.
+  return Math.max(sharedMs, runs > running.length ? ms / runs : 0);
+}

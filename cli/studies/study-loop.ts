@@ -28,6 +28,8 @@ class StudyLoop {
   readonly #endMs: number;
   /** The latest run on each slot's network. `lost` means that it has no result, and may have left its fault in place. */
   readonly #previous = new Map<number, StudyRun | "lost">();
+  /** The expected load of each slot's latest run. */
+  readonly #loadsMs = new Map<number, number>();
   readonly #overheadsMs = { deploying: [] as number[], deployed: [] as number[] };
   /** The results that the source has not processed yet. */
   #pendingResults = 0;
@@ -68,7 +70,10 @@ class StudyLoop {
       slots: this.#pool.limit,
       overheadMs:
         overheadsMs.length === 0 ? defaultOverheadMs : overheadsMs.reduce((sum, ms) => sum + ms) / overheadsMs.length,
-      runningMs: running.reduce((sum, { begun }) => sum + nowMs - Date.parse(begun), 0),
+      runningMs: running.reduce(
+        (sum, { begun, slot }) => sum + Math.min(nowMs - Date.parse(begun), this.#loadsMs.get(slot) ?? 0),
+        0,
+      ),
     };
   }
 
@@ -94,6 +99,7 @@ class StudyLoop {
   async #execute(slot: number, { settings, marks, loadMs, needsNewNetwork }: PlannedRun): Promise<void> {
     const now = this.#dependencies.now();
     const started = { run: this.#nextId(now), settings, begun: now.toISOString(), slot, ...(marks && { marks }) };
+    this.#loadsMs.set(slot, loadMs);
     await this.#runs.start(started);
     const step = { ...started, loaded: this.#study.experimentWith(settings), needsNewNetwork };
     const result = await this.#dependencies.runner.execute(step).catch((error) => this.#requireRepeatable(slot, error));

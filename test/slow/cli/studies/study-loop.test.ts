@@ -20,7 +20,8 @@ interface Simulation {
 
 /** Runs a study whose runs end in a random order. It checks that no fault meets a network without a passed run. */
 async function simulate(study: LoadedStudy, slots: number, { from, followsCpu = false, behavior }: Simulation = {}) {
-  const console = { info: () => undefined, warn: () => undefined };
+  const lines: string[] = [];
+  const console = { info: (line: string) => void lines.push(line), warn: () => undefined };
   const random = uniformRandom(slots);
   const simulated = new SimulatedRuns({ capacity: 2_000, noise: 0.05 });
   const lastVerdicts = new Map<number, string>();
@@ -52,7 +53,7 @@ async function simulate(study: LoadedStudy, slots: number, { from, followsCpu = 
   const record = await (study.scenarios ? runScenarios : runStudy)(study, initial, dependencies);
   expect(new Set(record.runs.map(({ run }) => run)).size).toBe(record.runs.length);
   const rows = record.runs.map(({ settings }) => settings.scenario).filter((name) => name !== "no-fault");
-  return { record, rows, saved, mostAtOnce: Math.max(...saved.map(({ running = [] }) => running.length)) };
+  return { record, rows, saved, lines, mostAtOnce: Math.max(...saved.map(({ running = [] }) => running.length)) };
 }
 
 describe("a report card", () => {
@@ -93,6 +94,15 @@ describe("a report card", () => {
     expect(from.current).not.toBeNull();
     expect(isStudyComplete(card, (await simulate(card, 3, { from })).record)).toBe(true);
   });
+});
+
+test("the estimate of the remaining time learns from the finished runs", async () => {
+  const lastEstimate = async (tookMs: number) => {
+    const { lines } = await simulate(card, 1, { behavior: () => ({ tookMs }) });
+    return lines.find((line) => line.startsWith("run 12,"));
+  };
+  expect(await lastEstimate(0)).toContain("1 scenario and about 30 s left");
+  expect(await lastEstimate(600_000)).toContain("1 scenario and about 9 min");
 });
 
 test("a sweep repeats no combination too often, and states what ran beside it", async () => {
