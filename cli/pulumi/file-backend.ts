@@ -41,7 +41,7 @@ export const readState = (env: Environment, stack: string) =>
 export const readHistory = (env: Environment, stack: string, length: number): Promise<unknown[] | undefined> =>
   ifReadable(async () => {
     const folder = join(backendFolder(env, "history"), stack);
-    const files = (await readdir(folder)).filter((name) => name.includes(".history.") && !name.endsWith(".attrs"));
+    const files = (await readdir(folder)).filter((name) => name.includes("history.json") && !name.endsWith(".attrs"));
     const latest = files.sort().reverse().slice(0, length);
     return await Promise.all(latest.map(async (name) => JSON.parse(await readFile(join(folder, name), "utf8"))));
   });

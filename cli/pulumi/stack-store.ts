@@ -39,7 +39,7 @@ export class StackStore {
     await this.pulumi(["stack", "import"], input);
   }
 
-  async history(length: number) {
+  async latestUpdates(length: number) {
     const args = ["stack", "history", "--json", "--page-size", String(length), "--page", "1"];
     const updates = await readHistory(this.#settings.env, this.#name, length);
     return historySchema.parse(updates ?? JSON.parse(await this.pulumi(args)));
@@ -47,7 +47,7 @@ export class StackStore {
 
   /** Returns true if the last command on the stack failed. It may have stopped partway through a deletion. */
   async hasFailed(): Promise<boolean> {
-    const [last] = await this.history(1);
+    const [last] = await this.latestUpdates(1);
     return last !== undefined && last.result !== "succeeded";
   }
 

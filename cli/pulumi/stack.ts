@@ -168,7 +168,8 @@ export class ExperimentStack {
    */
   async isLeftOver(): Promise<boolean> {
     return (
-      hasUnreadyMembers((await this.#store.read()).deployment) && hasNeverSucceeded(await this.#store.history(100))
+      hasUnreadyMembers((await this.#store.read()).deployment) &&
+      hasNeverSucceeded(await this.#store.latestUpdates(100))
     );
   }
 
