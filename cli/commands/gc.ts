@@ -36,7 +36,7 @@ export const command = targetCommand()
     }
     const config = kubeConfigOf(connection);
     const backend = backendUrl(OrreryHome.fromEnvironment());
-    const abandoned = await abandonedNetworks(options);
+    const abandoned = await abandonedNetworks(options, session);
     const recordsOf = (uids: readonly string[]) => stackRecords(backend, uids);
     const found = await findLeftovers(config, options.volumes === true, recordsOf, [...abandoned.keys()]);
     const deletable = found.filter(({ stays }) => stays === undefined);
@@ -62,9 +62,9 @@ export const command = targetCommand()
   });
 
 /** Returns the stacks on the chosen cluster that an interrupted command has left behind, by the name of their network. */
-async function abandonedNetworks(options: CommonOptions): Promise<Map<string, TemporaryStack>> {
+async function abandonedNetworks(options: CommonOptions, session: Session): Promise<Map<string, TemporaryStack>> {
   const networks = new Map<string, TemporaryStack>();
-  for (const stack of await abandonedStacks()) {
+  for (const stack of await abandonedStacks(session)) {
     const { name } = await findExperiment(stack.name, options);
     if (stackName(name, options) === stack.name) networks.set(name, stack);
   }

@@ -91,10 +91,15 @@ export async function locateStack(
   };
 }
 
-/** Returns the only existing stack, for commands whose experiment argument is optional. */
+/** Opens a stack without touching a cluster, or returns undefined if there is none of this name. */
+export const openStack = async (name: string, session: Session): Promise<ExperimentStack | undefined> =>
+  await ExperimentStack.open(name, await preparePulumi(session), session.console);
+
+/** Returns the only existing stack, for commands whose experiment argument is optional. Copies in slots do not count. */
 export async function onlyStack(session: Session): Promise<ExperimentStack> {
   const pulumi = await preparePulumi(session);
-  const [name, ...others] = await ExperimentStack.names(pulumi);
+  const originals = (await ExperimentStack.names(pulumi)).map(async (one) => (await storedSettings(one)).slotOf ?? one);
+  const [name, ...others] = new Set(await Promise.all(originals));
   const stack = name === undefined ? undefined : await ExperimentStack.open(name, pulumi, session.console);
   if (stack === undefined) throw fileInputError("", "there is no stack here.", "`orrery run` creates one.");
   if (others.length === 0) return stack;

@@ -7,6 +7,7 @@ export const historySchema = z
     z.looseObject({
       kind: z.string(),
       result: z.string(),
+      environment: z.record(z.string(), z.unknown()).nullish(),
       resourceChanges: z.record(z.string(), z.number()).nullish(),
     }),
   )
@@ -30,6 +31,15 @@ export function hasNeverSucceeded(history: History): boolean {
     if (kind !== "update") continue;
     if (result === "succeeded") return false;
     if (Object.keys(resourceChanges ?? {}).join() === "create") return true;
+  }
+  return false;
+}
+
+/** Returns true if plain `pulumi up` made the latest update, and no destroy followed. Orrery runs its program inline. */
+export function hasManualUpdate(history: History): boolean {
+  for (const { kind, result, environment } of history) {
+    if (kind === "destroy" && result === "succeeded") return false;
+    if (kind === "update") return environment?.["exec.kind"] !== "auto.inline";
   }
   return false;
 }

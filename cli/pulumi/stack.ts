@@ -15,7 +15,7 @@ import type { InterruptSignals } from "../terminal/interrupt.ts";
 import { restoreCheckpoint } from "./checkpoint.ts";
 import { clusterAccessIn, deployedLocationIn, withClusterAccess } from "./deployed-location.ts";
 import { expiryAfter } from "./expiry.ts";
-import { hasNeverSucceeded, hasUnreadyMembers } from "./first-deployment.ts";
+import { hasManualUpdate, hasNeverSucceeded, hasUnreadyMembers } from "./first-deployment.ts";
 import {
   findNamespace,
   hasUpgradedMembers,
@@ -171,6 +171,10 @@ export class ExperimentStack {
       hasUnreadyMembers((await this.#store.read()).deployment) &&
       hasNeverSucceeded(await this.#store.latestUpdates(100))
     );
+  }
+
+  async wasDeployedByHand(): Promise<boolean> {
+    return hasManualUpdate(await this.#store.latestUpdates(10));
   }
 
   /** Removes all resources from the state without contacting a cluster. The configuration and root secret are kept. */

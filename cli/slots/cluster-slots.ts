@@ -4,7 +4,7 @@ import { allFinished } from "../../analysis/all-finished.ts";
 import { lackedCpu } from "../../analysis/checks/cpu-starvation.ts";
 import { isFailingProperty } from "../../analysis/verdict.ts";
 import { messageOf } from "../../schema/errors.ts";
-import { stackName } from "../pulumi/find-stack.ts";
+import { openStack, stackName } from "../pulumi/find-stack.ts";
 import type { RunOutcome } from "../stages/judge/judge.ts";
 import type { RunRequest } from "../stages/request.ts";
 import { executeRun } from "../stages/run.ts";
@@ -56,6 +56,12 @@ export class ClusterSlots {
     };
   }
 
+  /** The number of runs that are worth submitting at once. The pool has one slot until the first run has started. */
+  get expected(): number {
+    const { parallel } = this.#request;
+    return this.#isSized || parallel === "auto" ? this.pool.limit : parallel;
+  }
+
   slot(number: number): Slot {
     const slot = this.#slots.get(number) ?? {
       number,
@@ -70,7 +76,7 @@ export class ClusterSlots {
   /** Returns the names of the stacks that a slot may deploy. */
   stacksOf(slot: number): string[] {
     const { experiments, options } = this.#request;
-    return experiments.map(({ experiment }) => stackName(slotName(experiment.name, slot), options));
+    return [...new Set(experiments.map(({ experiment }) => stackName(slotName(experiment.name, slot), options)))];
   }
 
   async #execute(slot: number, request: RunRequest): Promise<RunOutcome> {
@@ -98,7 +104,9 @@ export class ClusterSlots {
   async removeLeftovers(keptSlots: readonly number[] = []): Promise<void> {
     const own = this.stacksOf(1);
     const kept = keptSlots.flatMap((slot) => this.stacksOf(slot));
-    const left = (await temporaryStacks()).filter(({ name, slotOf }) => own.includes(slotOf) && !kept.includes(name));
+    const left = (await temporaryStacks(this.#session)).filter(
+      ({ name, slotOf }) => own.includes(slotOf) && !kept.includes(name),
+    );
     if (left.length === 0) return;
     this.#session.console.info(
       `destroying what an earlier command left behind: ${left.map(({ name }) => name).join(", ")}`,
@@ -109,17 +117,20 @@ export class ClusterSlots {
   /** Destroys the networks of all slots but the first, which its user may want to keep. */
   async releaseCopies(): Promise<void> {
     this.progress.outlook = undefined;
-    await allFinished([...this.#slots.keys()].filter((slot) => slot > 1).map((slot) => this.#release(slot)));
+    const copies = [...this.#slots.keys()].filter((slot) => slot > 1);
+    await allFinished(copies.map((slot) => this.#release(slot)));
+    // Each new stack became the one that plain `pulumi` commands use.
+    const [own] = this.stacksOf(1);
+    if (copies.length > 0 && own !== undefined) await (await openStack(own, this.#session))?.select();
   }
 
   async #release(slot: number): Promise<void> {
     const { session } = this.slot(slot);
-    const names = this.stacksOf(slot);
-    this.#slots.delete(slot);
+    const own = this.stacksOf(1);
     this.progress.begin(slot, "destroying its network");
-    for (const stack of await temporaryStacks()) {
-      if (names.includes(stack.name)) await destroyTemporaryStack(stack, session);
-    }
+    for (const [index, name] of this.stacksOf(slot).entries())
+      await destroyTemporaryStack({ name, slotOf: own[index] ?? "" }, session);
+    this.#slots.delete(slot);
     this.progress.remove(slot);
   }
 }

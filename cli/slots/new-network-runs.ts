@@ -21,11 +21,13 @@ export function newNetworkRunners(
   const queue = new SlotQueue<FinishedRun>(slots.pool, (run) => !run.destroyError && isInvalidForLackOfCpu(run));
   const nextId = runIdSequence();
   return (loaded) => ({
-    slots: () => slots.pool.limit,
+    slots: () => slots.expected,
     async run() {
       const outcome = await queue.submit((slot) => {
         slots.progress.begin(slot, loaded.experiment.name);
-        return runOnNewNetwork(loaded, nextId(new Date()), options, slots.slot(slot));
+        return runOnNewNetwork(loaded, nextId(new Date()), options, slots.slot(slot)).finally(() =>
+          slots.pool.vacate(slot),
+        );
       });
       // Standard output is reserved for the verdict of the job.
       printVerdict(outcome, { ...console, result: console.info });

@@ -1,6 +1,8 @@
 /** Hands work to a changing number of slots. It knows nothing about clusters. */
+
 import { plural } from "../../analysis/report/format.ts";
 import { EnvironmentError, InputError, messageOf, RunFailure } from "../../schema/errors.ts";
+import { StartupFailure } from "../stages/deploy/startup-failure.ts";
 import type { Console } from "../terminal/console.ts";
 
 type Task = () => Promise<void>;
@@ -17,7 +19,7 @@ export interface SlotPoolOptions {
   readonly signal?: AbortSignal;
 }
 
-/** A lowered limit grows by one after this many undisturbed runs per slot. */
+/** A lowered limit grows by one after this many undisturbed runs per slot. A lasting shortage doubles the wait each time. */
 const roundsBeforeGrowth = 4;
 
 export class SlotPool {
@@ -29,6 +31,8 @@ export class SlotPool {
   #ceiling = 1;
   #limit = 1;
   #undisturbedRuns = 0;
+  #roundsBeforeGrowth = roundsBeforeGrowth;
+  #hasGrown = false;
   #failure: { readonly error: unknown } | undefined;
   #changed = Promise.withResolvers<void>();
 
@@ -50,6 +54,11 @@ export class SlotPool {
   /** Returns false for a slot that has had no work yet, or none since it was released. */
   hasNetwork(slot: number): boolean {
     return this.#occupied.has(slot);
+  }
+
+  /** Reports that the work in a slot has removed its own network. */
+  vacate(slot: number): void {
+    this.#occupied.delete(slot);
   }
 
   /** Returns the highest number of other networks that have existed during the current work of a slot. */
@@ -121,8 +130,9 @@ export class SlotPool {
   discountsRun(slot: number, isInvalidForLackOfCpu: boolean): boolean {
     if (isInvalidForLackOfCpu) return this.#options.followsCpu === true && this.#halve(slot, "it lacked CPU");
     this.#undisturbedRuns += 1;
-    if (this.#limit < this.#ceiling && this.#undisturbedRuns >= roundsBeforeGrowth * this.#limit) {
+    if (this.#limit < this.#ceiling && this.#undisturbedRuns >= this.#roundsBeforeGrowth * this.#limit) {
       this.#limit += 1;
+      this.#hasGrown = true;
       this.#undisturbedRuns = 0;
       this.#options.console.info(`trying ${plural(this.#limit, "slot")} again`);
     }
@@ -136,7 +146,7 @@ export class SlotPool {
    * @returns true if the run must be repeated with fewer slots
    */
   discountsError(slot: number, error: unknown): boolean {
-    if (this.#options.signal?.aborted) return false;
+    if (this.#options.signal?.aborted || error instanceof StartupFailure) return false;
     const isRefused = slot > 1 && (error instanceof EnvironmentError || error instanceof InputError);
     return (isRefused || error instanceof RunFailure) && this.#halve(slot, messageOf(error));
   }
@@ -145,6 +155,8 @@ export class SlotPool {
   #halve(slot: number, reason: string): boolean {
     const networks = this.networksBeside(slot) + 1;
     if (networks === 1) return false;
+    if (this.#hasGrown) this.#roundsBeforeGrowth *= 2;
+    this.#hasGrown = false;
     this.#limit = Math.min(this.#limit, Math.ceil(networks / 2));
     this.#undisturbedRuns = 0;
     this.#options.console.warn(`the run in slot ${slot} is repeated with ${plural(this.#limit, "slot")}: ${reason}`);

@@ -34,7 +34,7 @@ export class SlotProgress {
 
   finishRun(slot: number): void {
     this.#finishedRuns += 1;
-    this.begin(slot, "waiting");
+    this.begin(slot, "idle");
     if (this.#timer === undefined && this.#finishedRuns > 1) this.#console.info(this.#pace);
   }
 

@@ -10,13 +10,12 @@ import {
 import { versionsOf } from "../../schema/actions/upgrades.ts";
 import { fileInputError } from "../../schema/errors.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
-import { stackName, withStoredOptions } from "../pulumi/find-stack.ts";
-import { ExperimentStack } from "../pulumi/stack.ts";
+import { openStack, stackName, withStoredOptions } from "../pulumi/find-stack.ts";
 import { configureStack, storedSettings } from "../pulumi/stack-file.ts";
 import { destroyAfterRuns } from "../stages/clean-up/clean-up.ts";
 import type { RunOutcome } from "../stages/judge/judge.ts";
 import { programConfig } from "../stages/prepare/stack.ts";
-import { preparePulumi, targetName } from "../stages/prepare/target.ts";
+import { targetName } from "../stages/prepare/target.ts";
 import type { ReadyStack, RunRequest } from "../stages/request.ts";
 import { setUp } from "../stages/run.ts";
 import type { ResultsOptions, Session } from "../terminal/session.ts";
@@ -142,7 +141,7 @@ export class StackRuns {
 }
 
 async function requireEmptyStack(name: string, session: Session): Promise<void> {
-  const stack = await ExperimentStack.open(name, await preparePulumi(session), session.console);
+  const stack = await openStack(name, session);
   if (stack === undefined || (await stack.isEmpty())) return;
   const fix = `Run \`orrery destroy ${name}\` if it is no longer needed.`;
   throw fileInputError("--parallel", `the stack ${name} is deployed, so a slot cannot use its name.`, fix);

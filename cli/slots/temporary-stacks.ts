@@ -6,9 +6,8 @@ import { join } from "node:path";
 import { InputError } from "../../schema/errors.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
 import { withLock } from "../../toolchain/lock.ts";
-import { ExperimentStack } from "../pulumi/stack.ts";
+import { openStack } from "../pulumi/find-stack.ts";
 import { configuredStacks, storedSettings } from "../pulumi/stack-file.ts";
-import { preparePulumi } from "../stages/prepare/target.ts";
 import type { Session } from "../terminal/session.ts";
 
 class SlotsInUse extends InputError {}
@@ -34,20 +33,32 @@ export interface TemporaryStack {
   readonly slotOf: string;
 }
 
-/** Lists the marked stacks of this project, including those that are in use. */
-export async function temporaryStacks(): Promise<TemporaryStack[]> {
+/** @throws InputError if a running command is going to destroy the stack */
+export async function requireNoSlotUser(stack: string): Promise<void> {
+  const { slotOf } = await storedSettings(stack);
+  if (slotOf !== undefined) await withSlotLocks([slotOf], async () => undefined);
+}
+
+/**
+ * Lists the marked stacks of this project and ORRERY_HOME, including those that are in use. It removes the mark from a stack
+ * that the user has since deployed with plain `pulumi up`.
+ */
+export async function temporaryStacks(session: Session): Promise<TemporaryStack[]> {
   const found: TemporaryStack[] = [];
   for (const name of await configuredStacks("slotOf")) {
     const { slotOf } = await storedSettings(name);
-    if (slotOf !== undefined) found.push({ name, slotOf });
+    const stack = await openStack(name, session);
+    if (slotOf === undefined || stack === undefined) continue;
+    if (await stack.wasDeployedByHand()) await stack.configure({ slotOf: undefined });
+    else found.push({ name, slotOf });
   }
   return found;
 }
 
 /** Lists the marked stacks whose command has ended. */
-export async function abandonedStacks(): Promise<TemporaryStack[]> {
+export async function abandonedStacks(session: Session): Promise<TemporaryStack[]> {
   const found: TemporaryStack[] = [];
-  for (const stack of await temporaryStacks()) {
+  for (const stack of await temporaryStacks(session)) {
     try {
       await withSlotLocks([stack.slotOf], async () => found.push(stack));
     } catch (error) {
@@ -61,8 +72,7 @@ export async function abandonedStacks(): Promise<TemporaryStack[]> {
 export async function destroyTemporaryStack({ name, slotOf }: TemporaryStack, session: Session): Promise<void> {
   // The user may have taken the stack over since it was listed.
   if ((await storedSettings(name)).slotOf !== slotOf) return;
-  const stack = await ExperimentStack.open(name, await preparePulumi(session), session.console);
-  // A stack that does not exist here belongs to another ORRERY_HOME.
+  const stack = await openStack(name, session);
   if (stack === undefined) return;
   await stack.destroy(session.signals);
   // The experiment's own stack keeps its target options and images.

@@ -2,6 +2,7 @@
  * The stages of a run, in order: prepare, plan, check, deploy, load, collect, judge, clean up. Each stage has a folder here.
  * `orrery up` and studies reuse the first three (`setUp`); studies then repeat the next four (`executeRun`) on one stack.
  */
+
 import { resolve } from "node:path";
 import type { TargetConnection } from "../../components/cluster-target.ts";
 import { namespaceOf } from "../../components/names.ts";
@@ -20,6 +21,7 @@ import { recordPods } from "../journal/record-pods.ts";
 import { unmarkUncollected } from "../journal/uncollected.ts";
 import { requireWritableProject } from "../pulumi/project.ts";
 import { ExperimentStack } from "../pulumi/stack.ts";
+import { requireNoSlotUser } from "../slots/temporary-stacks.ts";
 import type { DeploymentOptions, Session } from "../terminal/session.ts";
 import { serveRunPage } from "../ui/serve-run.ts";
 import { requirePreflight, requireSupportedFaults } from "./check/preflight.ts";
@@ -115,6 +117,7 @@ export async function setUp(loaded: LoadedExperiment, given: SetUpOptions, sessi
   // Prepare and plan. If the cluster is already running, planning comes first, so that a change that loses data is
   // rejected before the slow image builds.
   const { chosen, name, running } = await findCluster(loaded, given, console);
+  if (given.slotOf === undefined) await requireNoSlotUser(name);
   await requireSupportedFaults(chosen, running, loaded.experiment);
   const planOn = (cluster: TargetConnection) =>
     given.fresh === true ? planFromScratch(chosen, loaded) : planOnCluster(chosen, cluster, loaded, given.discardData);

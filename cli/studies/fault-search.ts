@@ -90,6 +90,7 @@ export async function runSearch(
   const frame = baseExperimentOf(study);
   // Other slots take new runs while these are being recovered.
   for (const { marks } of startedRunsOf(initialRecord)) search.started(proposalOf(marks));
+  let lastResultMs = performance.now();
   const source: RunSource = {
     repeatsAfterError: true,
     next({ previous }, { slots }) {
@@ -109,6 +110,7 @@ export async function runSearch(
     async ended({ marks }, run) {
       search.ended(proposalOf(marks), run && toSearchRun(run));
       if (run === undefined) return {};
+      lastResultMs = performance.now();
       const { findings } = search;
       const found: Found[] = [];
       for (const finding of findings.values()) {
@@ -118,7 +120,10 @@ export async function runSearch(
       }
       return { found, ...(frame.upgrade && { upgradeVariations: [...frame.upgrade.variations] }) };
     },
-    outlook: () => `${formatSeconds(Math.max(0, study.break.for - search.pastRuns.spentMs) / 1000)} left`,
+    outlook() {
+      const spentMs = search.pastRuns.spentMs + performance.now() - lastResultMs;
+      return `${formatSeconds(Math.max(0, study.break.for - spentMs) / 1000)} left`;
+    },
   };
   return await executeStudy(study, initialRecord, source, dependencies);
 }

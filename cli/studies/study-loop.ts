@@ -26,7 +26,7 @@ class StudyLoop {
   readonly #pool: SlotPool;
   readonly #nextId: (now: Date) => string;
   readonly #endMs: number;
-  /** The latest run on each slot's network. `lost` means that it has no result, and may have left its fault in place. */
+  /** The latest run on each slot's network. `lost` means that the network's state is unknown: a fault may still be in place. */
   readonly #previous = new Map<number, StudyRun | "lost">();
   /** The expected load of each slot's latest run. */
   readonly #loadsMs = new Map<number, number>();
@@ -35,6 +35,7 @@ class StudyLoop {
   #pendingResults = 0;
   #lastResult: Promise<unknown> = Promise.resolve();
   #followsError = false;
+  #hasWarnedOfCpu = false;
   #isStopped = false;
   #isOverBudget = false;
 
@@ -78,7 +79,7 @@ class StudyLoop {
   }
 
   #taskFor(slot: number): (() => Promise<void>) | undefined {
-    if (this.#isStopped || this.#isOverBudget || this.#pendingResults > 0) return undefined;
+    if (this.#isStopped || this.#pendingResults > 0) return undefined;
     const state = this.#state();
     const previous = this.#pool.hasNetwork(slot) ? this.#previous.get(slot) : undefined;
     const planned = this.#source.next({ number: slot, previous: previous === "lost" ? undefined : previous }, state);
@@ -91,8 +92,8 @@ class StudyLoop {
     console.info(`run ${number}${place}, ${this.#source.outlook(state)}: ${planned.text ?? planned.label}`);
     progress?.begin(slot, planned.label);
     this.#source.started?.(planned);
-    // A sweep may run on the user's network, which it cannot replace.
-    const isSuspect = previous === "lost" && (slot > 1 || needsOwnNetwork(this.#study));
+    // A resumed sweep continues on its network, which may be the user's.
+    const isSuspect = previous === "lost" && (slot > 1 || this.#loadsMs.has(slot) || needsOwnNetwork(this.#study));
     return () => this.#execute(slot, { ...planned, needsNewNetwork: planned.needsNewNetwork || isSuspect });
   }
 
@@ -106,8 +107,16 @@ class StudyLoop {
     if (result === undefined) return await this.#finish(started, undefined);
     this.#followsError = false;
     this.#overheadsMs[result.deployed ? "deploying" : "deployed"].push(Math.max(0, (result.tookMs ?? 0) - loadMs));
+    if (result.lackedCpu && result.networksBeside && !this.#hasWarnedOfCpu) this.#warnOfCpu(result.run);
     const isStarved = result.verdict === "invalid" && result.lackedCpu === true && result.violations === undefined;
     await this.#finish(started, this.#pool.discountsRun(slot, isStarved) ? { ...result, isDiscounted: true } : result);
+  }
+
+  #warnOfCpu(run: string): void {
+    this.#hasWarnedOfCpu = true;
+    this.#dependencies.console.info(
+      `CPU was short for part of run ${run}; if runs are slow or invalid, lower --parallel`,
+    );
   }
 
   /** @throws the error of a run, unless the run may be repeated */
@@ -127,7 +136,9 @@ class StudyLoop {
     console.info(`${run} was in progress when the previous command stopped: ${text}`);
     progress?.begin(slot, `collecting ${run}`);
     await this.#finish(started, await runner.recover({ ...started, loaded: this.#study.experimentWith(settings) }));
-    progress?.begin(slot, "waiting");
+    // Anything may have happened to the network between the two commands.
+    this.#previous.set(slot, "lost");
+    progress?.begin(slot, "idle");
   }
 
   async #finish(started: StartedRun, result: StudyRun | undefined): Promise<void> {

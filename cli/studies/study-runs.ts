@@ -14,7 +14,9 @@ import type { Settings, StudyRecord, StudyRun } from "../../schema/study/record.
 import { systemOf } from "../../schema/systems/index.ts";
 import { ServiceUnreachable } from "../cluster/retry.ts";
 import { unmarkUncollected } from "../journal/uncollected.ts";
-import { withStoredOptions } from "../pulumi/find-stack.ts";
+import { stackName, withStoredOptions } from "../pulumi/find-stack.ts";
+import { storedSettings } from "../pulumi/stack-file.ts";
+import { inSlot } from "../slots/slot-names.ts";
 import { deploymentKeyOf, type Slot, StackRuns } from "../slots/stack-runs.ts";
 import { requirePreflight } from "../stages/check/preflight.ts";
 import { judgeRun, type RunOutcome } from "../stages/judge/judge.ts";
@@ -96,7 +98,7 @@ export class StudyRuns extends StackRuns implements StudyRunner {
     const { name, network } = loaded.experiment;
     if (systemOf(network).hasBlocks) throw alreadyDeployedError(name, "the next run needs a new one, so the study");
     this.slot.session.console.warn(
-      `the previous run had a violation, which can affect the next run; the network is kept because it was deployed before the study`,
+      `the previous run had a violation or an error, which can affect the next run; the network is kept because it was deployed before the study`,
     );
   }
 
@@ -106,6 +108,13 @@ export class StudyRuns extends StackRuns implements StudyRunner {
    */
   async recover({ settings, loaded, run }: StudyStep): Promise<StudyRun | undefined> {
     const folder = join(this.options.results, loaded.experiment.name, run);
+    const copy = inSlot(loaded, this.slot.number);
+    const { target } = await storedSettings(stackName(copy.experiment.name, this.options));
+    // The stack was never created, or has been removed.
+    if (target === undefined && !existsSync(folder)) {
+      await unmarkUncollected(this.options.results, copy, run);
+      return undefined;
+    }
     const request = await this.prepareRun(loaded, run);
     const outcome = existsSync(folder) ? await judgeRun(folder) : await this.#collect(request);
     return outcome && this.#studyRun(settings, outcome, { tookMs: null, deployed: false });

@@ -94,7 +94,7 @@ export async function withVersionRuns<Result>(
         return stackOf(slot).run(version, nextId(new Date()));
       });
     try {
-      return await body({ run, slots: () => slots.pool.limit });
+      return await body({ run, slots: () => slots.expected });
     } finally {
       await stackOf(1).finish();
     }
@@ -122,7 +122,7 @@ async function withFreeName(
 
 async function isInUse(loaded: LoadedExperiment, options: CommonOptions, session: Session): Promise<boolean> {
   const stack = stackName(loaded.experiment.name, options);
-  if ((await abandonedStacks()).some(({ name }) => name === stack)) return false;
+  if ((await abandonedStacks(session)).some(({ name }) => name === stack)) return false;
   // Suppress info messages, because the first run prints the target anyway.
   const { chosen, running } = await findCluster(loaded, options, { ...session.console, info: () => {} });
   // A stopped cluster may hold a network too.

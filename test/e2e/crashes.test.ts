@@ -137,10 +137,11 @@ describe.skipIf(!cluster.available)("crashes", () => {
     const random = seededRandom(seed, 0);
     const allKilled: Victim[] = [];
     for (let run = 0; allKilled.length < crashCount; run += 1) {
-      const planned = Array.from({ length: crashesPerRun }, (_, index) => ({
-        victim: victims[(run * crashesPerRun + index) % victims.length] ?? "the command",
-        afterMs: Math.round(random.next() * runMs),
-      })).sort((a, b) => a.afterMs - b.afterMs);
+      const planned = Array.from({ length: crashesPerRun }, (_, index) => {
+        const victim = victims[(run * crashesPerRun + index) % victims.length] ?? "the command";
+        // Pulumi exits before the load starts.
+        return { victim, afterMs: Math.round(random.next() * (victim === "pulumi" ? runMs / 3 : runMs)) };
+      }).sort((a, b) => a.afterMs - b.afterMs);
       const { code, stderr, killed } = await crash(planned);
       allKilled.push(...killed);
       const plan = planned.map(({ victim, afterMs }) => `${victim} after ${afterMs} ms`).join(", ");

@@ -92,7 +92,7 @@ describe.skipIf(!cluster.available)("failures in drivers and in the conductor", 
     const study = join(folder, "study.yaml");
     await writeFile(study, `schema: orrery/study/v1\nexperiment: ${file}\nbreak: {with: [pause], for: 100s}\n`);
     const [search] = await Promise.all([
-      orrery(["study", study, "--results", folder, "--found", folder, "--json"], cluster.environment()),
+      orrery(["study", study, "--parallel=1", "--results", folder, "--found", folder, "--json"], cluster.environment()),
       killDriver(`orrery-${name}`),
     ]);
     expect(search.code, search.stderr).toBe(0);

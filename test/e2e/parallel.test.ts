@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { readdir, writeFile } from "node:fs/promises";
-import { join, resolve } from "node:path";
+import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { namespaceOf } from "../../components/names.ts";
@@ -15,13 +15,19 @@ const timeout = 1_200_000;
 const name = `slots-${process.pid}`;
 const cli = (...args: string[]) => orrery(args, cluster.environment());
 
-/** Writes an etcd network of which three fit on two cores. */
+/** Writes a network of which three fit on two cores. */
 async function lightNetwork() {
   onTestFinished(() => removeStack(name, cluster.environment()), timeout);
   const folder = await temporaryFolder();
   const file = join(folder, "light.yaml");
-  const light = { network: { cpu: "50m" }, workload: { arrival: { rate: "20/s" } } };
-  await writeFile(file, JSON.stringify({ extends: resolve("examples/custom.yaml"), name, ...light }));
+  const experiment = {
+    schema: "orrery/v1",
+    name,
+    network: { system: "kv", replicas: 3, storage: "64Mi", cpu: "100m", memory: "128Mi", electionTimeout: "1s" },
+    workload: { operations: { put: 1, get: 1 }, arrival: { rate: "20/s" }, phases: { warmup: "3s", measure: "10s" } },
+    objectives: [{ metric: "lost_writes", max: 0 }],
+  };
+  await writeFile(file, JSON.stringify(experiment));
   const results = join(folder, "results");
   return { results, args: [file, "--results", results, "--json"] };
 }

@@ -2,7 +2,6 @@ import { setTimeout as delay } from "node:timers/promises";
 import { AppsV1Api } from "@kubernetes/client-node";
 import type { TargetConnection } from "../../../components/cluster-target.ts";
 import { namespaceOf } from "../../../components/names.ts";
-import { RunFailure } from "../../../schema/errors.ts";
 import type { LoadedExperiment } from "../../../schema/load.ts";
 import { apiErrorText, coreApi, kubeConfigOf } from "../../../targets/kube-client.ts";
 import { runInPod } from "../../cluster/pod-command.ts";
@@ -13,6 +12,7 @@ import { failedSetupText } from "./failed-setup.ts";
 import { failingProgramText, type ProgramAccess } from "./failing-program.ts";
 import { createMemberReplacer } from "./outdated-members.ts";
 import { refusedImageText } from "./refused-image.ts";
+import { StartupFailure } from "./startup-failure.ts";
 
 const pollMs = 2_000;
 /** A single failed poll is normal, for example if a pod disappears between two requests. */
@@ -37,7 +37,7 @@ export async function deploy(deployment: Deployment): Promise<void> {
  * program, so it is stopped as soon as the failure is certain. The next update resumes from there.
  *
  * @param started Aborted when the load starts, which ends the monitoring of pod startup
- * @throws RunFailure that names the image or includes the program's last log lines
+ * @throws StartupFailure that names the image or includes the program's last log lines
  */
 export async function withStartupWatch(
   deployment: Deployment,
@@ -51,7 +51,7 @@ export async function withStartupWatch(
   const startupFailure = new AbortController();
   const watching = superviseStartup(deployment, images, AbortSignal.any([started, ended.signal])).then((failure) => {
     // A second interrupt would end pulumi before it has written its state.
-    if (failure !== undefined && !signals.command.aborted) startupFailure.abort(new RunFailure(failure));
+    if (failure !== undefined && !signals.command.aborted) startupFailure.abort(new StartupFailure(failure));
   });
   const children = AbortSignal.any([signals.children, startupFailure.signal]);
   try {
@@ -64,7 +64,7 @@ export async function withStartupWatch(
     // Ignore this error, because `reason` already reports the cause.
     const { items } = await core.listNamespacedPod({ namespace }).catch(() => ({ items: [] }));
     const failure = await failedSetupText(access, items, startedAtMs);
-    throw failure === undefined ? reason : new RunFailure(failure);
+    throw failure === undefined ? reason : new StartupFailure(failure);
   } finally {
     ended.abort();
     await watching;

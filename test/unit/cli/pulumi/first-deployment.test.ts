@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { hasNeverSucceeded, hasUnreadyMembers } from "../../../../cli/pulumi/first-deployment.ts";
+import { hasManualUpdate, hasNeverSucceeded, hasUnreadyMembers } from "../../../../cli/pulumi/first-deployment.ts";
 
 const update = (result: string, resourceChanges: Record<string, number>) => ({
   kind: "update",
@@ -29,4 +29,11 @@ test("hasUnreadyMembers is false if all members became ready, even if another re
   expect(hasUnreadyMembers({ resources: [set, job] })).toBe(false);
   expect(hasUnreadyMembers({ resources: [{ ...set, initErrors: ["not ready"] }] })).toBe(true);
   expect(hasUnreadyMembers({ resources: [job] })).toBe(true);
+});
+
+test("a network belongs to the user after plain pulumi up, until it is destroyed", () => {
+  const entry = (kind: string, by: string) => ({ kind, result: "succeeded", environment: { "exec.kind": by } });
+  const [manual, own, destroy] = [entry("update", "cli"), entry("update", "auto.inline"), entry("destroy", "cli")];
+  const histories = [[entry("refresh", "cli"), manual, destroy, own], [destroy, manual], [own, destroy, manual], []];
+  expect(histories.map(hasManualUpdate)).toEqual([true, false, false, false]);
 });

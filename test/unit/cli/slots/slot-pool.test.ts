@@ -2,6 +2,7 @@ import { setImmediate as tick } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { SlotPool, type SlotPoolOptions } from "../../../../cli/slots/slot-pool.ts";
 import { SlotQueue } from "../../../../cli/slots/slot-queue.ts";
+import { StartupFailure } from "../../../../cli/stages/deploy/startup-failure.ts";
 import { RunFailure } from "../../../../schema/errors.ts";
 
 /** Returns a pool whose runs report the number of networks that existed. More than `enough` lack CPU. */
@@ -66,6 +67,18 @@ test("an error that the other slots do not cause is reported once a run has it a
   const failing = runAll(4, async (slot) => Promise.reject(new RunFailure(`failed among ${await run(slot)}`)));
   await expect(failing).rejects.toThrow("failed among 1");
   expect(pool.limit).toBe(1);
+});
+
+test("no repetition hides a program that does not always start", async () => {
+  const { run, runAll } = poolOf(2);
+  const failing = runAll(2, (slot) => (slot === 2 ? Promise.reject(new StartupFailure("crashed")) : run(slot)));
+  await expect(failing).rejects.toThrow("crashed");
+});
+
+test("a lasting shortage is tested less and less often", async () => {
+  const { released, runAll } = poolOf(2, { followsCpu: true }, 1);
+  await runAll(200);
+  expect(released).toHaveLength(6);
 });
 
 test("after an error, the work in progress finishes and no other starts", async () => {

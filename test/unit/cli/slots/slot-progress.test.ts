@@ -22,7 +22,7 @@ test("one slot prints as a single run does, and several get one line each", () =
     "3 of 3 pods ready",
     "slot 2: a pod was evicted",
     "1 run finished, 180 an hour · about 2 min left",
-    "  slot 1  waiting",
-    "  slot 2  wipe     measure 4 of 30 s",
+    "  slot 1  idle",
+    "  slot 2  wipe  measure 4 of 30 s",
   ]);
 });
