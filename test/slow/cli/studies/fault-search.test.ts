@@ -212,7 +212,8 @@ test("a run that ends in an infrastructure error is repeated on a new network, a
 
 test("a search replaces the network that an interrupted command left behind", async () => {
   const { steps, runner } = runnerFailingAt(1, 2);
-  const record = { ...newStudyRecord(study, new Date(0)), wasDeployed: false };
+  const killed = { ...runner, execute: () => Promise.reject(new Error("killed")) };
+  const record = await executeSearch(newStudyRecord(study, new Date(0)), killed, clock());
   await expect(executeSearch(record, runner, clock())).rejects.toThrow("code 137");
   expect(steps[0]?.needsNewNetwork).toBe(true);
 });
