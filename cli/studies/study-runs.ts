@@ -148,7 +148,6 @@ export class StudyRuns extends StackRuns implements StudyRunner {
       throw alreadyDeployedError(base.experiment.name, this.#study.break ? "a fault search" : "the scenarios");
     const chosen = await chooseTarget(await withStoredOptions(base.experiment.name, this.options));
     const distinct = new Map(points.map((point) => [deploymentKeyOf(point.loaded), point.loaded]));
-    distinct.delete(deploymentKeyOf(loaded));
     for (const one of distinct.values())
       await requirePreflight(chosen, request.target.connection, await planFor(chosen, one), request.console);
     return request;
