@@ -1,4 +1,5 @@
 /** Computes how many networks fit on a cluster, by their requests and by their measured use of CPU. */
+import { usedStorageClasses } from "../../targets/preflight/capacity-checks.ts";
 import type { FreeCapacity } from "../../targets/preflight/free-capacity.ts";
 import { type ResourceRequirements, sum } from "../../targets/preflight/resource-requirements.ts";
 
@@ -38,9 +39,7 @@ export function slotsByRequests(
     slots: timesIn(available, needed),
     reason: `each network requests ${format(needed)}, and the cluster has room for ${format(available)}`,
   });
-  const attachments = free.storageClasses
-    .filter(({ name, isDefault }) => needs.storageClasses.some((used) => used === name || (used === "" && isDefault)))
-    .flatMap((storageClass) => storageClass.attachments ?? []);
+  const attachments = usedStorageClasses(needs, free).flatMap((storageClass) => storageClass.attachments ?? []);
   return fewest([
     count(sum(pods.map(({ cpu }) => cpu)), free.cpu, cores),
     count(sum(pods.map(({ memory }) => memory)), free.memory, gibibytes),

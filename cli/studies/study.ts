@@ -5,6 +5,7 @@ import {
   nextSettings,
   type PlannedCombination,
   type RemainingWork,
+  type StudyPlan,
 } from "../../analysis/study/next-run.ts";
 import { remainingScenarios } from "../../analysis/study/scenario-runs.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
@@ -75,10 +76,14 @@ export async function runStudy(
   const { console, budgetMs } = dependencies;
   const loadMs = ({ loaded }: StudyPoint): number => phasesMs(loaded);
   const fullPlan = planOf(study);
-  const planFor = (slots: number) =>
-    budgetMs === undefined
-      ? fullPlan
-      : fitToBudget(fullPlan, initialRecord.runs, { vary: study.vary, loadMs, budgetMs: budgetMs * slots });
+  const fitted = new Map<number, StudyPlan<StudyPoint & PlannedCombination>>();
+  const planFor = (slots: number) => {
+    if (budgetMs === undefined) return fullPlan;
+    const budget = { vary: study.vary, loadMs, budgetMs: budgetMs * slots };
+    const part = fitted.get(slots) ?? fitToBudget(fullPlan, initialRecord.runs, budget);
+    fitted.set(slots, part);
+    return part;
+  };
   const plan = planFor(1);
   console.info(`study ${study.name}: ${outlookText(estimateRemainingWork(plan, initialRecord.runs, loadMs), plan)}`);
   if (plan !== fullPlan) console.info("the full study exceeds its time budget: the ends of each range run first");

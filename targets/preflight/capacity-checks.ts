@@ -94,12 +94,19 @@ function storageCheck({ volumes, storageClasses }: ResourceRequirements, capacit
   );
 }
 
-/** Checks the volume attachment limits. Cloud nodes can often attach fewer volumes than they can run pods. */
-function attachmentChecks({ volumes, storageClasses }: ResourceRequirements, capacity: FreeCapacity): Check[] {
-  const used = capacity.storageClasses.filter(
+/** Returns the StorageClasses of a cluster that provision the volumes of a deployment. */
+export const usedStorageClasses = (
+  { storageClasses }: ResourceRequirements,
+  capacity: Pick<FreeCapacity, "storageClasses">,
+) =>
+  capacity.storageClasses.filter(
     ({ name, isDefault }) => storageClasses.includes(name) || (isDefault && storageClasses.includes("")),
   );
-  return used.flatMap(({ name, attachments }) => {
+
+/** Checks the volume attachment limits. Cloud nodes can often attach fewer volumes than they can run pods. */
+function attachmentChecks(needs: ResourceRequirements, capacity: FreeCapacity): Check[] {
+  const { volumes } = needs;
+  return usedStorageClasses(needs, capacity).flatMap(({ name, attachments }) => {
     if (attachments === undefined) return [];
     const found = `the nodes can attach ${attachments} more volumes of the StorageClass ${name}`;
     const fix = "Use fewer members or more nodes, or members without a volume.";
