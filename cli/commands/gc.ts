@@ -4,6 +4,7 @@ import { backendUrl } from "../../toolchain/pulumi.ts";
 import { deleteLeftover, findLeftovers, type Leftover } from "../cluster/leftovers.ts";
 import { findExperiment, stackName } from "../pulumi/find-stack.ts";
 import { stackRecords } from "../pulumi/known-namespaces.ts";
+import { storedSettings } from "../pulumi/stack-file.ts";
 import {
   abandonedStacks,
   destroyTemporaryStack,
@@ -36,7 +37,12 @@ export const command = targetCommand()
     }
     const config = kubeConfigOf(connection);
     const backend = backendUrl(OrreryHome.fromEnvironment());
-    const abandoned = await abandonedNetworks(options, session);
+    // A target's options can select one of several clusters.
+    const isOnCluster = async (stack: string): Promise<boolean> => {
+      const own = await module.find({ ...settings, options: (await storedSettings(stack)).options });
+      return own !== undefined && kubeConfigOf(own).getCurrentCluster()?.server === config.getCurrentCluster()?.server;
+    };
+    const abandoned = await abandonedNetworks(options, isOnCluster, session);
     const recordsOf = (uids: readonly string[]) => stackRecords(backend, uids);
     const found = await findLeftovers(config, options.volumes === true, recordsOf, [...abandoned.keys()]);
     const deletable = found.filter(({ stays }) => stays === undefined);
@@ -62,11 +68,15 @@ export const command = targetCommand()
   });
 
 /** Returns the stacks on the chosen cluster that an interrupted command has left behind, by the name of their network. */
-async function abandonedNetworks(options: CommonOptions, session: Session): Promise<Map<string, TemporaryStack>> {
+async function abandonedNetworks(
+  options: CommonOptions,
+  isOnCluster: (stack: string) => Promise<boolean>,
+  session: Session,
+): Promise<Map<string, TemporaryStack>> {
   const networks = new Map<string, TemporaryStack>();
   for (const stack of await abandonedStacks(session)) {
     const { name } = await findExperiment(stack.name, options);
-    if (stackName(name, options) === stack.name) networks.set(name, stack);
+    if (stackName(name, options) === stack.name && (await isOnCluster(stack.name))) networks.set(name, stack);
   }
   return networks;
 }

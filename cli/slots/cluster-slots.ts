@@ -104,9 +104,7 @@ export class ClusterSlots {
   async removeLeftovers(keptSlots: readonly number[] = []): Promise<void> {
     const own = this.stacksOf(1);
     const kept = keptSlots.flatMap((slot) => this.stacksOf(slot));
-    const left = (await temporaryStacks(this.#session)).filter(
-      ({ name, slotOf }) => own.includes(slotOf) && !kept.includes(name),
-    );
+    const left = (await temporaryStacks(this.#session, own)).filter(({ name }) => !kept.includes(name));
     if (left.length === 0) return;
     this.#session.console.info(
       `destroying what an earlier command left behind: ${left.map(({ name }) => name).join(", ")}`,

@@ -40,17 +40,21 @@ export async function requireNoSlotUser(stack: string): Promise<void> {
 }
 
 /**
- * Lists the marked stacks of this project and ORRERY_HOME, including those that are in use. It removes the mark from a stack
- * that the user has since deployed with plain `pulumi up`.
+ * Lists the marked stacks of this project and ORRERY_HOME, including those that are in use. It omits a stack that the user has
+ * since deployed with plain `pulumi up`.
+ *
+ * @param owners If present, only the slots of these stacks are listed
  */
-export async function temporaryStacks(session: Session): Promise<TemporaryStack[]> {
+export async function temporaryStacks(session: Session, owners?: readonly string[]): Promise<TemporaryStack[]> {
   const found: TemporaryStack[] = [];
   for (const name of await configuredStacks("slotOf")) {
     const { slotOf } = await storedSettings(name);
+    if (slotOf === undefined || owners?.includes(slotOf) === false) continue;
     const stack = await openStack(name, session);
-    if (slotOf === undefined || stack === undefined) continue;
-    if (await stack.wasDeployedByHand()) await stack.configure({ slotOf: undefined });
-    else found.push({ name, slotOf });
+    if (stack === undefined) continue;
+    if (!(await stack.wasDeployedByHand())) found.push({ name, slotOf });
+    // The owner is about to use the stack, and would otherwise treat its network as temporary.
+    else if (owners !== undefined) await stack.configure({ slotOf: undefined });
   }
   return found;
 }
