@@ -13,6 +13,7 @@ import { readTextFile } from "../schema/files/text-file.ts";
 import type { LoadedExperiment } from "../schema/load.ts";
 import { type LoadedStudy, loadStudy } from "../schema/study/load.ts";
 import { isStudy } from "../schema/study/study.ts";
+import { createLimiter } from "./limiter.ts";
 import { readExperiment } from "./read-experiment.ts";
 import { withClusterSlots } from "./slots/cluster-slots.ts";
 import { newNetworkRunners } from "./slots/new-network-runs.ts";
@@ -76,11 +77,10 @@ async function runTasks(tasks: readonly Task[], options: JobOptions, session: Se
   const { parallel = 1 } = options;
   const finished = new Map<Task, FileResult>();
   const results = () => tasks.map((task) => finished.get(task) ?? noResult(task.file, unfinished));
-  let written = Promise.resolve();
+  const inOrder = createLimiter(1);
   const finish = async (task: Task, result: FileResult): Promise<void> => {
     finished.set(task, result);
-    written = written.then(() => writeJobReports(results(), options));
-    await written;
+    await inOrder(() => writeJobReports(results(), options));
   };
   const runExperiments = (group: readonly ExperimentTask[]) =>
     withClusterSlots({ parallel, experiments: group.map(({ loaded }) => loaded), options }, session, async (slots) => {

@@ -13,7 +13,7 @@ export function resourceTracker(console: Console): (event: EngineEvent) => void 
     const after = resOutputsEvent?.metadata ?? resOpFailedEvent?.metadata;
     if (after !== undefined && pending.delete(after.urn)) done += 1;
     const current = [...pending.values()].at(-1);
-    if (current !== undefined) console.live(`${done} resources done, ${pending.size} in progress: ${current}`);
+    if (current !== undefined) console.live(`resources: ${done} done, ${pending.size} in progress: ${current}`);
   };
 }
 

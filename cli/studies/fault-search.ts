@@ -22,6 +22,7 @@ import {
   type StudyRecord,
   type StudyRun,
   startedRunsOf,
+  wasStarved,
 } from "../../schema/study/record.ts";
 import { formatSeconds } from "../terminal/console.ts";
 import type { StudyDependencies } from "./recorded-runs.ts";
@@ -44,7 +45,7 @@ const toSearchRun = (run: StudyRun): SearchRun => ({
   run: run.run,
   tookMs: run.tookMs,
   seen: findingsOf(run),
-  wasBusy: run.verdict === "invalid" && run.lackedCpu === true,
+  wasBusy: wasStarved(run),
 });
 
 function marksOf(proposal: Proposal): RunMarks {

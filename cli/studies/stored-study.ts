@@ -1,13 +1,14 @@
 import { isDeepStrictEqual } from "node:util";
 import { studyFolder, writeStudy } from "../../analysis/study/folders.ts";
 import type { StudyRecord } from "../../schema/study/record.ts";
+import { createLimiter } from "../limiter.ts";
 
 /** A study's record and its file. Slots change it at any time, so writes happen one at a time and cover all changes so far. */
 export class StoredStudy {
   readonly folder: string;
   #record: StudyRecord;
   #written: StudyRecord | undefined;
-  #lastWrite: Promise<unknown> = Promise.resolve();
+  readonly #inOrder = createLimiter(1);
 
   constructor(results: string, record: StudyRecord) {
     this.folder = studyFolder(results, record);
@@ -21,12 +22,10 @@ export class StoredStudy {
   /** Resolves when the file contains the changes. */
   async update(changes: Partial<StudyRecord>): Promise<void> {
     this.#record = { ...this.#record, ...changes };
-    const write = this.#lastWrite.then(async () => {
+    await this.#inOrder(async () => {
       const record = this.#record;
       if (!isDeepStrictEqual(record, this.#written)) await writeStudy(this.folder, record);
       this.#written = record;
     });
-    this.#lastWrite = Promise.allSettled([write]);
-    await write;
   }
 }

@@ -1,7 +1,15 @@
 /** Executes the runs of any kind of study in the slots of a pool. */
+
 import { RunFailure } from "../../schema/errors.ts";
 import { type LoadedStudy, needsOwnNetwork } from "../../schema/study/load.ts";
-import { type StartedRun, type StudyRecord, type StudyRun, settingsText } from "../../schema/study/record.ts";
+import {
+  type StartedRun,
+  type StudyRecord,
+  type StudyRun,
+  settingsText,
+  wasStarved,
+} from "../../schema/study/record.ts";
+import { createLimiter } from "../limiter.ts";
 import { SlotPool } from "../slots/slot-pool.ts";
 import { runIdSequence } from "../stages/request.ts";
 import { RecordedRuns, type StudyDependencies } from "./recorded-runs.ts";
@@ -33,7 +41,7 @@ class StudyLoop {
   readonly #overheadsMs = { deploying: [] as number[], deployed: [] as number[] };
   /** The results that the source has not processed yet. */
   #pendingResults = 0;
-  #lastResult: Promise<unknown> = Promise.resolve();
+  readonly #inOrder = createLimiter(1);
   #followsError = false;
   #hasWarnedOfCpu = false;
   #isStopped = false;
@@ -108,8 +116,10 @@ class StudyLoop {
     this.#followsError = false;
     this.#overheadsMs[result.deployed ? "deploying" : "deployed"].push(Math.max(0, (result.tookMs ?? 0) - loadMs));
     if (result.lackedCpu && result.networksBeside && !this.#hasWarnedOfCpu) this.#warnOfCpu(result.run);
-    const isStarved = result.verdict === "invalid" && result.lackedCpu === true && result.violations === undefined;
-    await this.#finish(started, this.#pool.discountsRun(slot, isStarved) ? { ...result, isDiscounted: true } : result);
+    await this.#finish(
+      started,
+      this.#pool.discountsRun(slot, wasStarved(result)) ? { ...result, isDiscounted: true } : result,
+    );
   }
 
   #warnOfCpu(run: string): void {
@@ -146,13 +156,11 @@ class StudyLoop {
     const run = result && { ...result, ...marks, ...(slot > 1 && { slot }) };
     this.#previous.set(slot, run ?? "lost");
     this.#pendingResults += 1;
-    const recorded = this.#lastResult.then(async () => {
+    await this.#inOrder(async () => {
       this.#runs.finish(started, run, await this.#source.ended?.(started, run));
       if (run !== undefined && !this.#isStopped)
         this.#isStopped = (await this.#dependencies.stopsAfter?.(run)) === true;
     });
-    this.#lastResult = Promise.allSettled([recorded]);
-    await recorded;
     this.#pendingResults -= 1;
     await this.#runs.save();
   }

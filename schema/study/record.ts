@@ -202,3 +202,7 @@ export const settingsText = (settings: Settings): string =>
   Object.entries(settings)
     .map(([path, value]) => `${path} ${value}`)
     .join(", ");
+
+/** Returns true for a run that only lacked CPU. A repetition must not hide a violation, so a run that found one always counts. */
+export const wasStarved = ({ verdict, lackedCpu, violations }: StudyRun): boolean =>
+  verdict === "invalid" && lackedCpu === true && violations === undefined;
