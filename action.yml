@@ -118,7 +118,10 @@ runs:
       uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
       with:
         name: ${{ steps.install.outputs.artifact }}
-        path: ${{ steps.install.outputs.results }}
+        # Captured volumes contain the keys of their network.
+        path: |
+          ${{ steps.install.outputs.results }}
+          !${{ steps.install.outputs.results }}/**/network.orrery*
 
     # A cancelled job leaves its network behind. GitHub discards its own runners.
     - name: Delete the cluster

@@ -6,6 +6,7 @@ import { durability } from "./durability/checker.ts";
 import { historyReplay } from "./history-replay/checker.ts";
 import { linearizability } from "./linearizability/checker.ts";
 import { replication } from "./replication/checker.ts";
+import { savedData } from "./saved-data/checker.ts";
 import { serviceRecovery } from "./service-recovery/checker.ts";
 import { state } from "./state/checker.ts";
 
@@ -19,6 +20,7 @@ export const builtInCheckers: readonly BuiltInChecker[] = [
   replication,
   delivery,
   serviceRecovery,
+  savedData,
 ];
 
 /** Passes the built-in checkers to the registry. Every entry point that loads experiments or runs calls this first. */

@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { mkdtemp, readFile, realpath, rm, symlink } from "node:fs/promises";
+import { mkdir, mkdtemp, readFile, realpath, rm, symlink } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { EnvironmentError, messageOf } from "../schema/errors.ts";
@@ -23,7 +23,9 @@ export async function baseGraphs(project: string, base: string, request: GraphRe
   try {
     await git(project, ["worktree", "add", "--quiet", "--detach", tree, base]);
     const checkout = join(tree, prefix);
-    const foldersToInstall = await linkPackages(await git(project, ["rev-parse", "--show-toplevel"]), tree);
+    const top = await git(project, ["rev-parse", "--show-toplevel"]);
+    const foldersToInstall = await linkPackages(top, tree);
+    await linkSavedNetworks(top, tree);
     const graphs = await renderCheckout(checkout, request, foldersToInstall).catch((cause: unknown) => {
       const fix = "Fix the reported problem, or choose another commit with --base.";
       throw new EnvironmentError(`The base commit ${base} cannot be rendered: ${messageOf(cause)}`, fix, { cause });
@@ -93,6 +95,15 @@ async function linkPackages(installed: string, tree: string): Promise<string[]> 
     else foldersToInstall.push(join(tree, folder));
   }
   return foldersToInstall;
+}
+
+/** Saved networks are usually not committed, so both checkouts use those of the working tree. */
+async function linkSavedNetworks(top: string, tree: string): Promise<void> {
+  const listed = await git(top, ["ls-files", "-z", "--others", "--exclude=node_modules", "--", "*.orrery"]);
+  for (const file of listed.split("\0").filter((one) => !existsSync(join(tree, one)))) {
+    await mkdir(dirname(join(tree, file)), { recursive: true });
+    await symlink(join(top, file), join(tree, file));
+  }
 }
 
 /** Returns the contents of a folder's lockfiles, or of its package.json if it has no lockfile. */

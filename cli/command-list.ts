@@ -35,6 +35,7 @@ export const commandGroups: Readonly<Record<string, Readonly<Record<string, stri
     "exec [options] <member> [command...]": "open a shell with a member's volume, or run a command in its pod",
     "open [options] <page> [experiment]": "open a web page, a dashboard or a run's report, or forward <member>:<port>",
     ...systemCommands,
+    "save [options] <experiment> <file>": "save a network's volumes and keys to a file, which network.from starts from",
     "destroy [options] <experiment>": "destroy a network and its data; collected results are kept",
     "gc [options]": "list and delete expired and orphaned networks",
   },

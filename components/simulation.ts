@@ -7,8 +7,10 @@ import { withoutGroupPods } from "../schema/network/groups.ts";
 import { declaredZones, readsZoneLabels } from "../schema/placement/declared-zones.ts";
 import { endpointGroups, groupPodCount } from "../schema/placement/endpoint-groups.ts";
 import { type Endpoint, holdName } from "../schema/run/spec.ts";
+import { savedNetworkOf } from "../schema/saved/layout.ts";
 import { systemOf } from "../schema/systems/index.ts";
 import type { ClusterTarget } from "./cluster-target.ts";
+import { afterFilling } from "./initial-data.ts";
 import { type Deployed, keepClaimTemplates, nothingDeployed } from "./kubernetes/deployed.ts";
 import { dedicatedFileSystemKey, labelsOf } from "./kubernetes/labels.ts";
 import { annotateExpiry, securedNamespace } from "./kubernetes/namespace.ts";
@@ -55,6 +57,8 @@ export interface SimulationArgs {
   readonly connector?: string;
   /** The source code of the project's user-defined checkers, by file name. */
   readonly checkers?: Readonly<Record<string, string>>;
+  /** Fills the volumes of a StatefulSet before it is deployed. Orrery's own program supplies it for `from`. */
+  readonly fillVolumes?: (statefulSet: object) => Promise<void>;
 }
 
 /**
@@ -81,10 +85,12 @@ export class Simulation extends pulumi.ComponentResource {
   constructor(name: string, args: SimulationArgs, opts?: pulumi.ComponentResourceOptions) {
     const { experiment, target, rootSecret, connector } = args;
     const { deployed = nothingDeployed } = args;
+    let record: k8s.core.v1.ConfigMap | undefined;
     const transformations = [
       applyScheduling(experiment),
       ...annotateExpiry(args.expires),
       keepClaimTemplates(deployed),
+      ...afterFilling(experiment.network, args.fillVolumes, () => record?.id),
     ];
     super("orrery:components:Simulation", name, {}, { ...opts, provider: target.provider, transformations });
     const labels = labelsOf({ instance: experiment.name, name: experiment.name, component: "simulation" });
@@ -106,7 +112,7 @@ export class Simulation extends pulumi.ComponentResource {
     const stored = storedData(experiment, target);
     const data = buildDataRecord(stored, deployedDataRecord(deployed, stored));
     const metadata = { name: dataRecordName, namespace: namespace.created, labels };
-    new k8s.core.v1.ConfigMap(`${name}-${dataRecordName}`, { metadata, data }, inside);
+    record = new k8s.core.v1.ConfigMap(`${name}-${dataRecordName}`, { metadata, data }, inside);
 
     const { observe } = experiment;
     const isAwaited = requiredExpressions(experiment).length > 0;
@@ -124,9 +130,11 @@ export class Simulation extends pulumi.ComponentResource {
       ...(usesChaosMesh ? [withLinkProbeSidecar(target)] : []),
       ...(holds ? [withHoldContainer(target)] : []),
     ];
+    const saved = savedNetworkOf(experiment.network);
+    const networkSecret = saved === undefined ? rootSecret : pulumi.secret(saved.keys.rootSecret);
     const network = createNetwork(
       "network",
-      { experiment, target, namespace, rootSecret, callers, telemetry, deployed, connector },
+      { experiment, target, namespace, rootSecret: networkSecret, callers, telemetry, deployed, connector },
       { ...inside, transformations: additions },
     );
     const members = systemOf(experiment.network).members(experiment.network);

@@ -11,6 +11,7 @@ import { customData } from "./custom/custom-data.ts";
 import { type CustomNetworkSection, runsAsRoot } from "./custom/custom-plan.ts";
 import { DhtNetwork } from "./dht/dht.ts";
 import { dhtData } from "./dht/dht-plan.ts";
+import { originRecord } from "./initial-data.ts";
 import type { Deployed } from "./kubernetes/deployed.ts";
 import { instanceLabel, nameLabel } from "./kubernetes/labels.ts";
 import type { SecurityLevel } from "./kubernetes/namespace.ts";
@@ -142,14 +143,16 @@ export function storedData(experiment: Experiment, target: StorageTraits): Store
     madeWith: {},
     volumes: [],
   };
+  const origin = originRecord(network);
   return {
     madeWith: {
       name,
       "network.system": network.system,
       ...(target.storageClass === undefined ? {} : { storageClass: target.storageClass }),
       ...madeWith,
+      ...origin.madeWith,
     },
-    ...(unrecorded && { unrecorded }),
+    unrecorded: { ...unrecorded, ...origin.unrecorded },
     version: versionText(network),
     ...(setup !== undefined && { setup }),
     ...(afterStart !== undefined && { afterStart }),

@@ -31,6 +31,7 @@ import {
   groupsHit,
   withGroupOrdinals,
 } from "./placement/endpoint-groups.ts";
+import { savedNetworkProblems } from "./saved/problems.ts";
 import { type AnySystem, systemOf } from "./systems/index.ts";
 
 /** Returns the problems that involve several fields of an experiment that has passed schema validation. */
@@ -45,6 +46,7 @@ export function crossFieldProblems(written: Experiment): Problem[] {
     ...misplaced,
     ...groupSelectorProblems(written),
     ...system.problems(network),
+    ...savedNetworkProblems(written),
     ...system.loadProblems(network, workload),
     ...(system.faultProblems?.(
       network,

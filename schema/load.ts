@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { toProblem } from "./advice/format-fix.ts";
 import { parseOptions, parsePath, pathText, zodErrorToProblems } from "./advice/zod-issues.ts";
 import { fileInputError, InputError, type Problem } from "./errors.ts";
 import { type Experiment, schemaFor, type WrittenExperiment } from "./experiment.ts";
@@ -14,6 +15,7 @@ import { missingNetwork } from "./keramik/missing-network.ts";
 import { readKeramik } from "./keramik/read.ts";
 import { isKeramik, resourcesIn } from "./keramik/resources.ts";
 import { promqlExpressionsOf, readsCollector } from "./observe/observe.ts";
+import { initialDataWarnings } from "./saved/problems.ts";
 import { builtInSystems, type SystemName, systemNames } from "./systems/index.ts";
 
 /** A validated and resolved experiment, with its sources. */
@@ -205,7 +207,9 @@ function resolveExperiment(
   if (problems.length > 0) {
     throw new InputError(problems.map(withLocation));
   }
-  return { experiment, warnings: [...rounded, ...experimentWarnings(experiment)].map(withLocation) };
+  // The file that a past run started from may no longer exist.
+  const ofData = recorded ? [] : initialDataWarnings(experiment).map(toProblem);
+  return { experiment, warnings: [...rounded, ...experimentWarnings(experiment), ...ofData].map(withLocation) };
 }
 
 /**

@@ -5,8 +5,11 @@ import { bundleProjectCode } from "../components/systems.ts";
 import { EnvironmentError } from "../schema/errors.ts";
 import type { LoadedExperiment } from "../schema/load.ts";
 import type { TargetSettings } from "../targets/module.ts";
+import type { TargetName } from "../targets/registry.ts";
 import { targetProgram } from "../targets/registry.ts";
-import { planUpdate } from "./stored-data.ts";
+import { prepareInitialData } from "./initial-data.ts";
+import type { TransferOptions } from "./restore/transfer-progress.ts";
+import { kubeConfigOf, planUpdate } from "./stored-data.ts";
 
 /** Outputs of a stack. */
 type Outputs = Pick<Simulation, "namespace" | "endpoints" | "members" | "readyReplicas" | "conductor">;
@@ -14,8 +17,10 @@ type Outputs = Pick<Simulation, "namespace" | "endpoints" | "members" | "readyRe
 interface ProgramOptions {
   /** Deploys only the network, even if a run is configured. */
   readonly omitsRun?: boolean;
-  /** Does not retain or expand volumes, which is the only change that the program makes without the engine. */
+  /** Does not retain, expand or fill volumes, which are the only changes that the program makes without the engine. */
   readonly leavesVolumes?: boolean;
+  /** Reports and interrupts the filling of volumes. By default, Pulumi prints the progress. */
+  readonly transfer?: TransferOptions | undefined;
 }
 
 /**
@@ -43,6 +48,10 @@ export async function deployExperiment(loaded: LoadedExperiment, options: Progra
   const traits = program.traits(settings.options);
   const { plan, prepare } = await planUpdate(loaded, traits, settings);
   const projectCode = await bundleProjectCode(plan.experiment);
+  const connect = () => kubeConfigOf(traits.name as TargetName, settings);
+  const fillVolumes = options.leavesVolumes
+    ? async () => undefined
+    : await prepareInitialData(plan, connect, options.transfer);
   const target = await program.create(settings, plan.images);
   const keepsSizes = pulumi.runtime.isDryRun();
   if (!keepsSizes && !options.leavesVolumes) await prepare();
@@ -51,6 +60,7 @@ export async function deployExperiment(loaded: LoadedExperiment, options: Progra
     target,
     rootSecret,
     deployed: { ...plan.deployed, keepsSizes },
+    fillVolumes,
     ...projectCode,
     ...(run === undefined || options.omitsRun ? {} : { run }),
     // An expiry time in the past is ignored. Otherwise `orrery gc` would immediately delete a network deployed with the

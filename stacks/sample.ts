@@ -54,6 +54,7 @@ export async function sampleGraph(experiment: Experiment, settings: SampleSettin
         experiment,
         target: sampleTarget(settings.target),
         rootSecret: pulumi.secret(settings.rootSecret ?? sampleSecret),
+        fillVolumes: async () => undefined, // Nothing is deployed.
         ...projectCode,
         ...(settings.run === undefined ? {} : { run: settings.run }),
         ...(settings.deployed === undefined ? {} : { deployed: settings.deployed }),

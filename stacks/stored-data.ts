@@ -64,7 +64,7 @@ async function readDeployed(wanted: StoredData, place: () => Promise<DataLocatio
   return { ...deployed, claims };
 }
 
-async function kubeConfigOf(name: TargetName, settings: TargetSettings): Promise<KubeConfig> {
+export async function kubeConfigOf(name: TargetName, settings: TargetSettings): Promise<KubeConfig> {
   const { KubeConfig } = await import("@kubernetes/client-node");
   const { kubeConfigOf } = await import("../targets/kube-client.ts");
   const { runningCluster } = await import("../targets/registry.ts");

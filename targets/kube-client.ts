@@ -183,3 +183,10 @@ export async function isAllowed(config: KubeConfig, resourceAttributes: V1Resour
   const { status } = await api.createSelfSubjectAccessReview({ body: { spec: { resourceAttributes } } });
   return status?.allowed === true;
 }
+
+/** Returns the result of a request, or undefined if its object does not exist. */
+export const ifFound = <Result>(request: Promise<Result>): Promise<Result | undefined> =>
+  request.catch((error: unknown) => {
+    if (error instanceof ApiException && error.code === 404) return undefined;
+    throw error;
+  });

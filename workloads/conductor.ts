@@ -5,10 +5,13 @@ import { log } from "../nodes/shared/log.ts";
 import { resizableSchema } from "../schema/actions/membership-api.ts";
 import { messageOf } from "../schema/errors.ts";
 import { exitCodes } from "../schema/exit-codes.ts";
+import { savePath } from "../schema/saved/api.ts";
 import { inClusterAccess, type KubernetesAccess } from "./conductor/api-server.ts";
 import { Kubernetes } from "./conductor/kubernetes.ts";
 import { MembershipController } from "./conductor/membership.ts";
 import { Runs } from "./conductor/runs.ts";
+import { createSaveRoutes } from "./conductor/save/routes.ts";
+import { startStopLease } from "./conductor/save/stop-lease.ts";
 import { createServer } from "./conductor/server.ts";
 import { parseRunKey } from "./conductor/token.ts";
 import { systemClock } from "./core/clock.ts";
@@ -60,6 +63,7 @@ async function main(): Promise<void> {
   await runs.resume();
   const hostname = environment.ORRERY_HTTP_HOST;
   const app = createServer({ runs, members, runKey, kubernetes, now, joinPollMs: 20_000 });
+  app.route(savePath, createSaveRoutes(runKey, startStopLease(kubernetes, namespace)));
   const server = serve(
     { fetch: app.fetch, port: environment.ORRERY_HTTP_PORT, ...(hostname && { hostname }) },
     ({ port }) => log("info", "the conductor is listening", { port, namespace }),

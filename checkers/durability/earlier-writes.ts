@@ -2,6 +2,7 @@ import { log } from "../../nodes/shared/log.ts";
 import { messageOf } from "../../schema/errors.ts";
 import { type RunSpec, readBackPods } from "../../schema/run/spec.ts";
 import type { Connector } from "../../workloads/core/connector.ts";
+import type { LedgerConnector } from "../../workloads/core/ledger-reader.ts";
 import { createKeyReader, type KeyReader } from "./read-back.ts";
 import type { SampledKeys } from "./sampled-keys.ts";
 
@@ -14,7 +15,12 @@ const askedMembers = 5;
  * Reads some of the keys that earlier runs left in the network, and prevents the load from overwriting them. A run that
  * checks only its own writes misses the loss of a snapshot, because its writes are still in the members' logs.
  */
-export async function withEarlierWrites(connector: Connector, sample: SampledKeys, spec: RunSpec): Promise<Connector> {
+export async function withEarlierWrites(
+  plain: Connector,
+  sample: SampledKeys,
+  spec: RunSpec,
+): Promise<LedgerConnector> {
+  const connector = { ...plain, sampledKeys: (count: number) => sample.firstKeys(count) };
   const reader = spec.earlierWrites && createKeyReader(connector, readBackPods(spec));
   if (reader === undefined) return connector;
   const earlierWrites = new Map<string, string>();

@@ -29,6 +29,8 @@ export class Reservoir {
 
 /** How long a delete is delayed after the write to the same key, so that the write has completed. */
 const deleteDelayMs = 1_000;
+/** A network that starts from a saved one uses other keys, so that the load never overwrites the saved sample. */
+const slotsPerGeneration = 100_000;
 
 /**
  * Chooses the keys that one worker writes. Overwriting a key hides whether the previous write was lost. Half of the
@@ -56,13 +58,13 @@ export class SampledKeys {
    * @param deletes Whether the workload has deletes
    */
   constructor(
-    { workers, arrival, parameters }: Pick<RunSpec, "workers" | "arrival" | "parameters">,
+    { workers, arrival, parameters, saved }: Pick<RunSpec, "workers" | "arrival" | "parameters" | "saved">,
     nameOf: (slot: number) => string,
     deletes = false,
   ) {
     const size = sampledKeysPerWorker(workers, parameters);
     const kept = deletes ? Math.ceil(size / 2) : size;
-    this.#nameOf = nameOf;
+    this.#nameOf = (slot) => nameOf(slot + slotsPerGeneration * (saved?.generation ?? 0));
     this.#kept = new Reservoir(kept);
     this.#deleted = deletes ? new Reservoir(kept) : undefined;
     this.#firstDeleted = kept;

@@ -18,6 +18,9 @@ export interface ProxiedRequest {
   readonly path: string;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: string | undefined;
+  /** @default 30 s */
+  readonly timeoutMs?: number;
+  readonly signal?: AbortSignal;
 }
 
 export interface ProxiedResponse {
@@ -45,7 +48,7 @@ export const conductorServicePort = (namespace: string): ProxiedPort => ({
 export async function sendProxiedRequest(
   config: KubeConfig,
   { namespace, kind, name, port }: ProxiedPort,
-  { method = "GET", path, headers = {}, body }: ProxiedRequest,
+  { method = "GET", path, headers = {}, body, timeoutMs = 30_000, signal }: ProxiedRequest,
 ): Promise<ProxiedResponse> {
   const server = config.getCurrentCluster()?.server;
   if (server === undefined) {
@@ -62,7 +65,7 @@ export async function sendProxiedRequest(
     };
     const request = httpsRequest(
       new URL(server.replace(/\/$/, "") + proxy),
-      { ...options, timeout: 30_000 },
+      { ...options, timeout: timeoutMs, signal },
       (response) => {
         const chunks: Buffer[] = [];
         response.on("data", (chunk: Buffer) => chunks.push(chunk));
@@ -70,7 +73,7 @@ export async function sendProxiedRequest(
         response.on("error", fail);
       },
     );
-    request.on("timeout", () => request.destroy(new Error("no response within 30 s")));
+    request.on("timeout", () => request.destroy(new Error(`no response within ${timeoutMs / 1_000} s`)));
     request.on("error", fail);
     request.end(body);
   });

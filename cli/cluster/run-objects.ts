@@ -1,15 +1,10 @@
 /** Creates, watches and removes the Kubernetes objects of a run, which are not in the stack's state. */
+
 import { setTimeout as delay } from "node:timers/promises";
-import {
-  ApiException,
-  BatchV1Api,
-  type KubeConfig,
-  type KubernetesObject,
-  NetworkingV1Api,
-} from "@kubernetes/client-node";
+import { BatchV1Api, type KubeConfig, type KubernetesObject, NetworkingV1Api } from "@kubernetes/client-node";
 import { managedByLabel, runLabel } from "../../components/kubernetes/labels.ts";
 import { formatNameList, RunFailure } from "../../schema/errors.ts";
-import { coreApi } from "../../targets/kube-client.ts";
+import { coreApi, ifFound } from "../../targets/kube-client.ts";
 import { type ClusterRetryOptions, retryClusterRequest } from "./retry.ts";
 
 export interface RunPlace {
@@ -22,13 +17,6 @@ const manager = "orrery";
 const stopTimeoutMs = 300_000;
 /** The conductor reports the end of a run, so this interval delays only the report of a failed driver. */
 const jobPollMs = 2_000;
-
-/** Returns the result of a request, or undefined if its object does not exist. */
-export const ifFound = <Result>(request: Promise<Result>): Promise<Result | undefined> =>
-  request.catch((error: unknown) => {
-    if (error instanceof ApiException && error.code === 404) return undefined;
-    throw error;
-  });
 
 /**
  * Creates the objects of a `WorkloadRun`. The ConfigMap owns the Secret and the NetworkPolicy, so Kubernetes deletes

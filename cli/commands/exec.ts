@@ -2,8 +2,8 @@ import { PassThrough } from "node:stream";
 import { text } from "node:stream/consumers";
 import { exitCodes } from "../../schema/exit-codes.ts";
 import { podShell } from "../../schema/run/spec.ts";
+import { attachToPod, type PodStreams } from "../../targets/pod-session.ts";
 import { listDeployedPods, type PodOptions, podAddress, selectContainer, selectPod } from "../cluster/deployed-pods.ts";
-import { attachToPod, type PodStreams } from "../cluster/pod-session.ts";
 import { streamClosedSignal } from "../terminal/pipes.ts";
 import { deployedCommand, experimentOption, openSession } from "../terminal/session.ts";
 

@@ -18,6 +18,7 @@ interface NewOptions extends CommonOptions {
 const gitignoreEntries = [
   "node_modules/",
   "results/",
+  "*.orrery",
   ...["local", "kind", "minikube"].map((target) => `stacks/Pulumi.*-${target}.yaml`),
 ];
 

@@ -7,6 +7,7 @@ import { isRootSecret } from "../../components/kubernetes/identity.ts";
 import { fileInputError } from "../../schema/errors.ts";
 import type { Experiment } from "../../schema/experiment.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
+import { hasInitialData } from "../../schema/saved/layout.ts";
 import { kustomization, manifests, operatorStack, type SecretHandling } from "../../stacks/manifests.ts";
 import { sampleGraph } from "../../stacks/sample.ts";
 import { findImages, requireImages } from "../../targets/images.ts";
@@ -86,6 +87,12 @@ function warnOfIgnoredOptions({ output, rootSecret, repository, as }: RenderOpti
 }
 
 async function graphOf(experiment: Experiment, options: RenderOptions, { console }: Session) {
+  if (hasInitialData(experiment.network))
+    throw fileInputError(
+      "network",
+      "manifests cannot fill volumes, as `from` requires.",
+      "Use `orrery preview` and `orrery up`.",
+    );
   const chosen = await chooseTarget(options, false);
   const { traits, images: names } = await planFor(chosen, { experiment });
   const { images, missing } = await findImages(chosen.module, chosen.settings, names);

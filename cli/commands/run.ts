@@ -1,12 +1,12 @@
 import { readExperiment } from "../read-experiment.ts";
 import type { RunOnceOptions } from "../stages/run.ts";
-import { deploymentCommand, openSession } from "../terminal/session.ts";
+import { deploymentCommand, freshOption, openSession } from "../terminal/session.ts";
 
 /** `orrery run <experiment>`: deploys the network, runs the workload and computes the verdict. */
 export const command = deploymentCommand()
   .option("-o, --results <folder>", "results folder", "results")
   .option("--destroy", "destroy the network after the run, whatever the verdict, unless it existed before the run")
-  .option("--fresh", "start with empty volumes: first destroy the deployed network and all its data")
+  .option(...freshOption)
   .option("--ui", "watch the run in the web UI")
   .action(async (files: string[], options: RunOnceOptions) => {
     const session = openSession(options);

@@ -6,6 +6,7 @@ import language from "@pulumi/pulumi/proto/language_grpc_pb.js";
 import { EnvironmentError, InputError } from "../../schema/errors.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
 import { deployExperiment } from "../../stacks/program.ts";
+import type { TransferOptions } from "../../stacks/restore/transfer-progress.ts";
 import { type ErrorHandler, uncaughtErrorEvents, withUncaughtErrors } from "../../stacks/uncaught-errors.ts";
 
 /** The Automation API class that runs a function as a Pulumi program. It is missing from the type declarations. */
@@ -42,10 +43,13 @@ class IsolatedServer extends LanguageServer {
 export async function withInlineProgram<Result>(
   loaded: LoadedExperiment,
   start: (options: readonly string[]) => Promise<Result>,
+  options?: TransferOptions,
 ): Promise<Result> {
+  const ended = new AbortController();
+  const transfer = options && { ...options, signal: AbortSignal.any([options.signal, ended.signal]) };
   let programError: InputError | EnvironmentError | undefined;
   const program = async () =>
-    await deployExperiment(loaded, { omitsRun: true }).catch((error: unknown) => {
+    await deployExperiment(loaded, { omitsRun: true, transfer }).catch((error: unknown) => {
       if (error instanceof InputError || error instanceof EnvironmentError) programError = error;
       throw error;
     });
@@ -63,6 +67,7 @@ export async function withInlineProgram<Result>(
   } catch (error) {
     throw programError ?? error;
   } finally {
+    ended.abort();
     server.forceShutdown();
   }
 }

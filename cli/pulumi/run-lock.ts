@@ -3,10 +3,11 @@
  * ConfigMap, so it works with every backend. A run that fails or is killed leaves it behind, and the next update then
  * refreshes the state, as it does after a failed update.
  */
+
 import { hostname } from "node:os";
 import { ApiException, type CoreV1Api, type V1ConfigMap } from "@kubernetes/client-node";
 import { RunFailure } from "../../schema/errors.ts";
-import { ifFound } from "../cluster/run-objects.ts";
+import { ifFound } from "../../targets/kube-client.ts";
 import { runningHolders } from "./stack-locks.ts";
 
 const name = "orrery-run-lock";

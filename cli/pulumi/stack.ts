@@ -239,7 +239,8 @@ export class ExperimentStack {
     const recordImages = ({ resourcePreEvent }: EngineEvent) => {
       for (const image of imagesIn(resourcePreEvent?.metadata.new?.inputs)) images?.add(image);
     };
-    await withInlineProgram(loaded, (program) => this.#change("up", signals, recordImages, program));
+    const transfer = { report: this.#console.info, signal: AbortSignal.any([signals.command, signals.children]) };
+    await withInlineProgram(loaded, (program) => this.#change("up", signals, recordImages, program), transfer);
   }
 
   /**

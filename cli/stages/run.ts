@@ -24,6 +24,7 @@ import { ExperimentStack } from "../pulumi/stack.ts";
 import { requireNoSlotUser } from "../slots/temporary-stacks.ts";
 import type { DeploymentOptions, Session } from "../terminal/session.ts";
 import { serveRunPage } from "../ui/serve-run.ts";
+import { requireInitialData } from "./check/initial-data.ts";
 import { requirePreflight, requireSupportedFaults } from "./check/preflight.ts";
 import { requireFreeNamespace, requireSupportedChange } from "./check/stack-checks.ts";
 import { destroyAfterRuns, keptStackText } from "./clean-up/clean-up.ts";
@@ -39,7 +40,7 @@ import { attachToCluster, programConfig } from "./prepare/stack.ts";
 import { prepareRunningCluster, startClusterAndBuildImages } from "./prepare/target.ts";
 import { newRunId, type ReadyStack, type RunRequest, retryOptions, warnWhereResultsAre } from "./request.ts";
 
-interface SetUpOptions extends DeploymentOptions {
+export interface SetUpOptions extends DeploymentOptions {
   /** Destroys the deployed network and its data once all checks have passed. */
   readonly fresh?: boolean;
   /** Keeps the mark of a temporary stack. Without it, the network belongs to the user from now on. */
@@ -122,6 +123,7 @@ export async function setUp(loaded: LoadedExperiment, given: SetUpOptions, sessi
   const planOn = (cluster: TargetConnection) =>
     given.fresh === true ? planFromScratch(chosen, loaded) : planOnCluster(chosen, cluster, loaded, given.discardData);
   const early = running && (await planOn(running));
+  if (early?.data.outcome !== "kept") await requireInitialData(loaded, session);
   const target = await (early === undefined
     ? startClusterAndBuildImages(chosen, await planFor(chosen, loaded), session)
     : prepareRunningCluster(chosen, early.plan, session));
@@ -138,7 +140,7 @@ export async function setUp(loaded: LoadedExperiment, given: SetUpOptions, sessi
   if (data.changes.length > 0) describeData(data).forEach(console.info);
   if (data.outcome === "discarded" && !(await stack.isEmpty())) {
     await requireImages(chosen.module, chosen.settings, plan.images); // The deployment would check this too late.
-    console.info(`destroying stack ${stack.name} and its data, to start with empty volumes`);
+    console.info(`destroying stack ${stack.name} and its data, to start a new network`);
     await stack.destroy(signals);
   }
   await requireSupportedChange(stack, loaded.experiment);

@@ -1,5 +1,7 @@
 /** Identifies the programs that an experiment runs by their content, so that a study never mixes two builds. */
+
 import { hash } from "node:crypto";
+import { basename } from "node:path";
 import { bundleProjectCode } from "../../components/systems.ts";
 import { contentTag } from "../../images/archives.ts";
 import { imageOverrideOf } from "../../images/source.ts";
@@ -9,6 +11,7 @@ import { InputError } from "../../schema/errors.ts";
 import type { Experiment } from "../../schema/experiment.ts";
 import { imagesNamedIn } from "../../schema/images/image-references.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
+import { savedNetworkOf } from "../../schema/saved/layout.ts";
 import { presetIn } from "../../schema/systems/custom-preset.ts";
 import { systemOf } from "../../schema/systems/index.ts";
 import { imageId } from "../../toolchain/docker-engine.ts";
@@ -48,6 +51,8 @@ export async function programDigests(
       const id = await imageId(reference);
       if (id !== undefined) digests[`image ${reference} in Docker`] = id;
     }
+    const saved = savedNetworkOf(experiment.network);
+    if (saved !== undefined) digests[`saved network ${basename(saved.path)}`] = saved.id;
     Object.assign(digests, await projectCodeDigests(experiment));
   }
   return digests;

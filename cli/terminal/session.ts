@@ -74,6 +74,8 @@ export const setOption = [
  */
 export const deployedCommand = (): Command => targetCommand().option(...setOption);
 
+export const freshOption = ["--fresh", "start a new network: first destroy the deployed one and all its data"] as const;
+
 /** Options of commands that deploy an experiment or preview its deployment. */
 export interface DeploymentOptions extends CommonOptions {
   readonly discardData?: boolean;

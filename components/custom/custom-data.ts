@@ -10,8 +10,11 @@ import { planAfterStart, planSetup } from "./setup-plan.ts";
  */
 export const customData = (network: CustomNetworkSection, namespace: string): StoredData => ({
   madeWith: {},
-  setup: planSetup(network, namespace)?.inputs,
-  afterStart: planAfterStart(network, namespace)?.inputs,
+  // Neither command runs for a saved network.
+  ...(network.from === undefined && {
+    setup: planSetup(network, namespace)?.inputs,
+    afterStart: planAfterStart(network, namespace)?.inputs,
+  }),
   volumes: groupSectionsOf(network).flatMap(([group, { volume }]): SizedVolume[] => {
     const section = placeOfGroup(group);
     return volume === undefined

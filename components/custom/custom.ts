@@ -3,6 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { versionsOf } from "../../schema/actions/upgrades.ts";
 import type { ExperimentOf } from "../../schema/experiment.ts";
 import type { PlannedUpgrade } from "../../schema/run/spec.ts";
+import { savedNetworkOf } from "../../schema/saved/layout.ts";
 import { memberGroup, variableSecretsIn } from "../../schema/systems/custom-containers.ts";
 import { portOf, portsFor } from "../../schema/systems/custom-pods.ts";
 import type { ClusterTarget } from "../cluster-target.ts";
@@ -37,7 +38,7 @@ import { createPresetAccounts } from "./preset-accounts.ts";
 import { createSetup, startedConfigMapName, withStartContainer } from "./setup.ts";
 import { startTimeSource } from "./setup-job.ts";
 import { planSetup } from "./setup-plan.ts";
-import { addressSource, createStableAddresses, withStableAddresses } from "./stable-addresses.ts";
+import { addressSource, createStableAddresses, formerHostNames, withStableAddresses } from "./stable-addresses.ts";
 
 /**
  * A network whose members run a user-supplied image, with optional groups of supporting pods.
@@ -64,7 +65,10 @@ export class CustomNetwork extends pulumi.ComponentResource {
     const pullSecret = copyPullSecret(name, experiment.network, program, this);
     const files = groups.map((group) => createFiles(program, group));
     const setup = planSetup(experiment.network, namespace.name);
-    const addresses = experiment.network.stableAddresses ? createStableAddresses(program, groups) : undefined;
+    const saved = savedNetworkOf(experiment.network);
+    const formerNames = saved?.manifest.names.filter((former) => former !== experiment.name) ?? [];
+    const addresses =
+      experiment.network.stableAddresses || formerNames.length > 0 ? createStableAddresses(program, groups) : undefined;
     const accounts = createPresetAccounts(name, experiment.network, {
       program,
       rootSecret: args.rootSecret,
@@ -86,7 +90,8 @@ export class CustomNetwork extends pulumi.ComponentResource {
     const configuration = [...files, addresses?.variables, accounts?.variables, setupKeys?.secret].flatMap(
       (one) => one ?? [],
     );
-    const record = setup && createSetup(`${name}-setup`, args, setup, { podWith, needs: configuration, parent: this });
+    const record =
+      setup && !saved && createSetup(`${name}-setup`, args, setup, { podWith, needs: configuration, parent: this });
     const { chain, waitForPeers = false } = experiment.network;
     const startsTogether = waitForPeers || setup !== undefined || chain !== undefined;
     const versions = versionsOf(experiment).flatMap((section) => planGroups(section, namespace.name, String));
@@ -99,10 +104,12 @@ export class CustomNetwork extends pulumi.ComponentResource {
       Object.keys(texts).length > 0 && program.configMap("texts", longValuesConfigMapName, texts),
     ];
     const dependsOn = needed.flatMap((resource) => resource || []);
+    const aliases = addresses &&
+      formerNames.length > 0 && { hostAliases: formerHostNames(formerNames, groups, addresses) };
     const sets = groups.map((group, index) => {
       const pod = groupPod(group, { ...references, files: files[index]?.metadata.name ?? "" });
       const started = startsTogether ? withStartContainer(pod, group, groups, setup, target) : pod;
-      return createGroup(program, group, started, target, { dependsOn });
+      return createGroup(program, group, { ...started, ...aliases }, target, { dependsOn });
     });
     const started = startsTogether
       ? [program.configMap("started", startedConfigMapName, { started: "" }, { dependsOn: sets })]
@@ -121,7 +128,9 @@ export class CustomNetwork extends pulumi.ComponentResource {
     });
 
     const needs = [...sets, ...started, traffic];
-    const jobs = createJobsAfterStart(name, args, { podWith, needs, parent: this, network: program, groups, setup });
+    const jobs = saved
+      ? []
+      : createJobsAfterStart(name, args, { podWith, needs, parent: this, network: program, groups, setup });
 
     const memberPorts = Object.values(members.ports);
     const ofGroups = planGroupEndpoints(experiment, groups);

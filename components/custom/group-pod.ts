@@ -32,6 +32,7 @@ export interface GroupPod {
   /** Every pod that runs one of the user's images needs these. */
   readonly imagePullSecrets?: k8s.types.input.core.v1.LocalObjectReference[];
   readonly volumes: k8s.types.input.core.v1.Volume[];
+  readonly hostAliases?: pulumi.Output<k8s.types.input.core.v1.HostAlias[]>;
   /** The first container. */
   readonly container: UserContainer;
   readonly further: readonly UserContainer[];

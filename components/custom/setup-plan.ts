@@ -1,17 +1,15 @@
 import { messageOf } from "../../schema/errors.ts";
 import { compileTemplate, type Variables } from "../../schema/expressions/templates.ts";
-import { afterStartName, setupName, startTimeVariable, stepContainerName } from "../../schema/network/setup.ts";
+import { afterStartName, setupName, stepContainerName } from "../../schema/network/setup.ts";
 import { memberGroup } from "../../schema/systems/custom-containers.ts";
 import { podVariables } from "../../schema/systems/custom-pods.ts";
-import { presetOf } from "../../schema/systems/custom-preset.ts";
 import { type SetupCommand, setupLanguage } from "../../schema/systems/custom-setup.ts";
+import { fundedAccountsOf, startsInSecondsOf } from "../../schema/systems/custom-start.ts";
 import { validatorsIn } from "../../schema/systems/custom-twins.ts";
 import { ConfigError } from "../kubernetes/config-error.ts";
 import { type CustomNetworkSection, type GroupPlan, planGroups, podListsOf } from "./custom-plan.ts";
 import { podPropertiesAdvice } from "./pod-command.ts";
 import { setupInputs } from "./setup-inputs.ts";
-
-const defaultStartsInSeconds = 60;
 
 /** A command that runs once for the entire network, with its placeholders expanded. */
 export interface CommandPlan extends SetupCommand {
@@ -74,22 +72,9 @@ export function planAfterStart(network: CustomNetworkSection, namespace: string)
 }
 
 /** Returns the number of accounts as an input, if the user's commands must fund them. */
-function fundedAccountsInput({ chain }: CustomNetworkSection) {
-  const { preset, settings = {}, accounts } = presetOf(chain) ?? {};
-  const isFundedByUser = accounts !== undefined && preset?.funder?.(settings) === undefined;
-  return isFundedByUser && { "network.chain.accounts": String(accounts) };
-}
-
-/**
- * Returns the time from the beginning of setup to the start time, or undefined if the network has no start time. The load
- * waits for the start time, so steps get one by default only if the network refers to it.
- */
-function startsInSecondsOf(network: CustomNetworkSection): number | undefined {
-  const { startsIn, steps } = network.setup ?? {};
-  if (startsIn !== undefined) return Math.ceil(startsIn / 1_000);
-  return steps !== undefined && JSON.stringify(network).includes(startTimeVariable)
-    ? defaultStartsInSeconds
-    : undefined;
+function fundedAccountsInput(network: CustomNetworkSection) {
+  const accounts = fundedAccountsOf(network);
+  return accounts !== undefined && { "network.chain.accounts": String(accounts) };
 }
 
 /** Expands commands, and returns them with their variables and the hashes of the fields that they name. */

@@ -2,19 +2,21 @@
  * Gives each pod an IP address that outlives it: the cluster IP of a Service that selects only that pod. The cluster
  * assigns these addresses, so pod templates refer to variables from a ConfigMap instead of containing them.
  */
+
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import type { Endpoint } from "../../schema/run/spec.ts";
 import type { Program } from "../kubernetes/program.ts";
+import { namespaceOf } from "../names.ts";
 import { probePort } from "../workload/fault-agents.ts";
 import type { GroupPlan } from "./custom-plan.ts";
 import { servicePortsOf } from "./group-pod.ts";
 import { addressVariableOf } from "./pod-command.ts";
 
-const configMapName = "member-addresses";
+export const addressConfigMapName = "member-addresses";
 
 /** The source of the address variables. */
-export const addressSource = { configMapRef: { name: configMapName } };
+export const addressSource = { configMapRef: { name: addressConfigMapName } };
 
 export interface StableAddresses {
   /** The ConfigMap with the address variables, which must exist before a container starts. */
@@ -38,7 +40,7 @@ export function createStableAddresses(network: Program, groups: readonly GroupPl
   });
   const data = Object.fromEntries(addresses.map(([pod, address]) => [addressVariableOf(pod), address]));
   return {
-    variables: network.configMap("addresses", configMapName, data),
+    variables: network.configMap("addresses", addressConfigMapName, data),
     byPod: pulumi.all(Object.fromEntries(addresses)),
   };
 }
@@ -56,3 +58,18 @@ export const withStableAddresses = (
           attributes: { ...one.attributes, stableAddress: byPod[one.pod] as string },
         })),
       );
+
+/** Returns the host aliases that lead from the names in a saved network's data to the pods of this deployment. */
+export const formerHostNames = (
+  experiments: readonly string[],
+  groups: readonly GroupPlan[],
+  { byPod }: StableAddresses,
+): pulumi.Output<k8s.types.input.core.v1.HostAlias[]> =>
+  byPod.apply((addresses) =>
+    groups.flatMap(({ set, pods }) =>
+      pods.map(({ name }) => ({
+        ip: addresses[name] as string,
+        hostnames: experiments.map((experiment) => `${name}.${set}.${namespaceOf(experiment)}.svc.cluster.local`),
+      })),
+    ),
+  );

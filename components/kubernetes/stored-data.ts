@@ -182,8 +182,12 @@ export function dataChangesOf(known: DataRecord, wanted: StoredData): DataChange
   const downgrade = Object.entries(incompatibleVersions)
     .map(([older, newer]) => downgradeChanges(version, older, newer))
     .find((changes) => changes.length > 0);
+  const changes = compareData({ ...unset, ...known }, buildDataRecord(wanted, unset));
+  // All other differences follow from another origin.
+  const ofOrigin = changes.find(({ field }) => isOriginField(field));
+  if (ofOrigin !== undefined) return [ofOrigin];
   return [
-    ...compareData({ ...unset, ...known }, buildDataRecord(wanted, unset)),
+    ...changes,
     ...setupChanges(known[setupRecordName], wanted.setup),
     ...afterStartChanges(known[afterStartName], wanted.afterStart),
     ...(downgrade ?? []),
@@ -213,8 +217,19 @@ export function compareData(known: DataRecord, wanted: DataRecord): DataChange[]
   return Object.entries(wanted).flatMap(([field, after]) => {
     const before = known[field];
     if (before === undefined || before === after) return [];
+    if (isOriginField(field)) return originChanges(field, before, after);
     return field.endsWith(".storage") ? sizeChanges(field, before, after) : settingChanges(field, before, after);
   });
+}
+
+/** The origin of the data of a network that has no `from`. */
+export const noInitialData = "empty volumes";
+
+export const isOriginField = (field: string): boolean => field === "network.from" || field.endsWith(".volume.from");
+
+function originChanges(field: string, before: string, after: string): DataChange[] {
+  const reason = `the deployed network started from ${before}, and starting from ${after} would overwrite its data.`;
+  return [{ field, before, after, outcome: "lost", reason }];
 }
 
 function sizeChanges(field: string, before: string, after: string): DataChange[] {
@@ -243,5 +258,5 @@ export const dataLossProblems = (changes: readonly DataChange[], discard: string
     .map(({ field, before, reason }) => ({
       path: field,
       rule: reason,
-      fix: `Write ${before} again, or use ${discard}, which first destroys the deployed experiment with all its data.`,
+      fix: `${isOriginField(field) ? "Give the experiment another name" : `Write ${before} again`}, or use ${discard}, which first destroys the deployed experiment with all its data.`,
     }));

@@ -1,6 +1,7 @@
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { peakMemberCount } from "../../schema/actions/actions.ts";
+import { savedNetworkOf } from "../../schema/saved/layout.ts";
 import { formatBytes } from "../../schema/units.ts";
 import { groupKey } from "../kubernetes/identity.ts";
 import { ipRange, pods, tcp, toDns } from "../kubernetes/network-policy.ts";
@@ -56,7 +57,9 @@ export class KvNetwork extends pulumi.ComponentResource {
     const identity = program.secret("identity", `${setName}-identity`, { "group-key": pulumi.secret(key) });
     const list = `${setName}-peers`;
     const maxMemberCount = peakMemberCount(network.replicas, actions);
-    const before = args.deployed?.configMaps[list]?.["peers.json"];
+    const before = (args.deployed?.configMaps[list] ?? savedNetworkOf(network)?.manifest.configMaps[list])?.[
+      "peers.json"
+    ];
     // The peer list contains only public keys.
     const document = pulumi.unsecret(
       key.apply((hex) => peersDocument(resizable, hex, network.replicas, maxMemberCount, before)),

@@ -2,6 +2,7 @@ import { requestClientOf, requestReferenceProblems } from "../actions/request-pr
 import { collectFindings, type ValidationFinding } from "../advice/fixes.ts";
 import type { Experiment } from "../experiment.ts";
 import { podShell } from "../run/spec.ts";
+import { whyNotSavable } from "../saved/problems.ts";
 import type { AnySystem } from "../systems/index.ts";
 import { goroutinesItem } from "./plan.ts";
 
@@ -17,7 +18,9 @@ export function captureProblems(
   const items = (["requests", "commands", "paths"] as const).flatMap((kind) =>
     Object.keys(capture[kind]).map((name) => ({ name, path: `capture.${kind}.${name}` })),
   );
+  const rule = capture.volumes === true ? whyNotSavable(network) : undefined;
   return [
+    ...collectFindings(rule !== undefined && { path: "capture.volumes", rule, fix: { "capture.volumes": null } }),
     ...Object.entries(capture.requests).flatMap(([name, request]) =>
       requestReferenceProblems(request, `capture.requests.${name}`, Object.keys(client.ports), client),
     ),

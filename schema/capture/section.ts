@@ -62,6 +62,10 @@ export const captureSchema = z
       description:
         "After the verdict, end the members' Go programs with SIGQUIT and save their stacks. Default: only if the network is then destroyed.",
     }),
+    volumes: z.boolean().optional().meta({
+      description:
+        "After a failed run, save the network as it is to network.orrery in the run's folder, for `network.from`. The file contains the network's keys.",
+    }),
     defaults: z.boolean().default(true).meta({
       description: "Also save the requests of the system or the chain preset, and apply the default of `goroutines`.",
     }),

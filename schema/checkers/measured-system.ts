@@ -24,6 +24,8 @@ export interface MeasuredSystem {
   readonly hasBlocks?: true;
   /** After the load, a node with an empty volume syncs the blocks of a system with `hasBlocks`. */
   readonly replaysHistory?: true;
+  /** The network of a built-in system starts from a saved one. */
+  readonly startsFromSaved?: true;
   /** The members of a system with `hasBlocks` return their state at a height. */
   readonly servesState?: {
     /** The block reader has the function `state`. */

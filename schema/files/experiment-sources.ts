@@ -84,12 +84,17 @@ async function requireBase({ file, at }: BaseReference, lineage: readonly string
  * @throws InputError
  */
 export function documentsIn({ text, file, generated, base, connectors }: Source): YamlDocument[] {
-  const written = readDocuments(text, file, connectors);
+  const written = readDocuments(text, file, connectors, base && systemIn(base));
   const documents = generated === true ? written.map(({ tree }) => new YamlDocument(file, tree, () => file)) : written;
   if (base === undefined) return documents;
   return documents.map((document) =>
     document.tree.has("extends") ? document.extending(baseDocumentOf(base, document)) : document,
   );
+}
+
+function systemIn({ text, file, base }: Source): unknown {
+  checkNestingDepth(text, file);
+  return parseYaml(text).trees[0]?.getIn(["network", "system"]) ?? (base && systemIn(base));
 }
 
 function baseDocumentOf(base: Source, extending: YamlDocument): YamlDocument {

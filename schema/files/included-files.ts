@@ -1,8 +1,9 @@
 import { isUtf8 } from "node:buffer";
 import { lstatSync, readFileSync, readlinkSync, statSync } from "node:fs";
 import { dirname, isAbsolute, resolve } from "node:path";
-import { type Document, isMap, isPair, isScalar, type Scalar, visit } from "yaml";
+import { type Document, isMap, isPair, isScalar, type Pair, type Scalar, visit } from "yaml";
 import { fileInputError, InputError, messageOf } from "../errors.ts";
+import { builtInSystems } from "../systems/index.ts";
 import { bundleModule, compressModule, importsOnlyBuiltins } from "./bundled-module.ts";
 import { rememberConnectorSource } from "./connector-sources.ts";
 import { decodeText } from "./yaml-syntax-errors.ts";
@@ -19,9 +20,10 @@ export type PreparedConnectors = Map<string, string>;
 
 /**
  * Inlines the files that a document includes (`connector: !file redis.ts`), and makes the paths of image sources
- * absolute (`image: {build: ./node}`). Paths are relative to the document's file.
+ * and of initial data absolute. Paths are relative to the document's file.
  *
  * @param locate Returns the location of an offset, for error messages
+ * @param baseSystem The system of the file that the document extends
  * @returns Whether the document was changed
  * @throws InputError if a file cannot be read or is too large
  */
@@ -30,13 +32,12 @@ export function includeFiles(
   file: string,
   locate: (offset: number) => string,
   connectors: PreparedConnectors = new Map(),
+  baseSystem?: unknown,
 ): boolean {
   let isChanged = false;
   visit(document, {
-    Pair: (_, { key, value }) => {
-      if (!isScalar(key) || key.value !== "image" || !isMap(value)) return;
-      const files = value.get("files", true);
-      for (const path of [value.get("build", true), ...(isMap(files) ? files.items.map((item) => item.value) : [])]) {
+    Pair: (_, pair) => {
+      for (const path of localPathsIn(pair, baseSystem)) {
         if (!isScalar(path) || typeof path.value !== "string" || path.value === "" || isAbsolute(path.value)) continue;
         path.value = resolve(dirname(file), path.value);
         isChanged = true;
@@ -61,6 +62,21 @@ export function includeFiles(
   });
   return isChanged;
 }
+
+/** Returns the nodes in a field that name local files. */
+function localPathsIn({ key, value }: Pair, baseSystem: unknown): unknown[] {
+  if (!isScalar(key) || !isMap(value)) return [];
+  if (key.value === "network") {
+    // The system of a package may give these fields another meaning.
+    const system = value.get("system") ?? baseSystem;
+    if (system !== undefined && !builtInSystems.some((name) => name === system)) return [];
+    const sections = [value, ...valuesOf(value.get("groups", true))].filter(isMap);
+    return [value.get("from", true), ...sections.map((section) => section.getIn(["volume", "from"], true))];
+  }
+  return key.value === "image" ? [value.get("build", true), ...valuesOf(value.get("files", true))] : [];
+}
+
+const valuesOf = (node: unknown): unknown[] => (isMap(node) ? node.items.map(({ value }) => value) : []);
 
 const useImageHint =
   "Put it into an image: `image: {files: {/path: ./file}}`, or `image: {build: ./folder}` with a Dockerfile.";

@@ -214,13 +214,24 @@ export class YamlDocument {
  * @param file Used in messages only.
  * @throws InputError if the text is not valid YAML
  */
-export function readDocuments(text: string, file: string, connectors?: PreparedConnectors): YamlDocument[] {
+export function readDocuments(
+  text: string,
+  file: string,
+  connectors?: PreparedConnectors,
+  baseSystem?: unknown,
+): YamlDocument[] {
   const { trees, lines } = parseYamlFile(text, file, options);
   return trees
     .filter(({ contents }) => !isScalar(contents) || contents.value !== null)
     .map((tree) => {
       const locate = createLocator(tree.contents, lines, file); // Do this before other files are inlined.
-      const includes = includeFiles(tree, file, (offset) => `${file}:${lines.linePos(offset).line}`, connectors);
+      const includes = includeFiles(
+        tree,
+        file,
+        (offset) => `${file}:${lines.linePos(offset).line}`,
+        connectors,
+        baseSystem,
+      );
       return new YamlDocument(file, tree, locate, includes);
     });
 }

@@ -4,6 +4,7 @@ import { externalLinkShaperSchema, linkProfileSchema } from "../links/links.ts";
 import { logPlanSchema } from "../logs/log-format.ts";
 import { isGroupPod } from "../network/groups.ts";
 import { honestMembers, isExempt, isTwin } from "../network/validators.ts";
+import { savedPlanSchema } from "../saved/sample.ts";
 import { type PlannedUpgrade, plannedFaultSchema, plannedUpgrade } from "./planned-faults.ts";
 
 export { endOfFault, type FaultEvidence, faultEvidenceSchema, startOfFault } from "../faults/evidence.ts";
@@ -167,6 +168,8 @@ export const runSpecSchema = z.strictObject({
   replication: z.strictObject({ deadlineMs: z.number().positive() }).optional(),
   /** Present if keys that earlier runs wrote are read back too. */
   earlierWrites: z.literal(true).optional(),
+  /** Present if the network started from a saved one. */
+  saved: savedPlanSchema.optional(),
   /** Present if the members' blocks are monitored. The transactions of `operations` are then looked up. */
   chain: z
     .strictObject({

@@ -1,7 +1,9 @@
 /** The scenarios of `orrery check`: which fault each one injects into a given network. */
+
 import type { Experiment } from "../experiment.ts";
 import { supportsFault } from "../experiment-problems.ts";
 import { heaviestFirst, splitTwinSides } from "../network/validators.ts";
+import { layoutOf } from "../saved/layout.ts";
 import { systemOf } from "../systems/index.ts";
 import type { WrittenFault } from "./fault-choices.ts";
 import { memberQuorumOf } from "./member-quorum.ts";
@@ -182,7 +184,11 @@ function emptyDiskScenarios(network: Network): StandardScenario[] {
   const last = memberQuorumOf(network).weights.length - 1;
   const target = { ordinals: [last] };
   const leavesQuorum = hasQuorumWithout(network, [last]);
-  const whyFatal = leavesQuorum ? undefined : `the other members have no quorum without member ${last}`;
+  const isFilled = layoutOf(network)?.volumes.some(
+    ({ section, source }) => section === "network" && source !== undefined,
+  );
+  const whyIncomplete = isFilled ? "an empty disk lacks the data of volume.from" : undefined;
+  const whyFatal = leavesQuorum ? whyIncomplete : `the other members have no quorum without member ${last}`;
   return [
     {
       name: "wipe",

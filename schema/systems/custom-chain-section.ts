@@ -28,12 +28,20 @@ export const commonChainFields = {
     }),
   state: chainRequests.shape.state,
   validator: chainRequests.shape.validator,
+  clockSlots: z
+    .boolean()
+    .optional()
+    .meta({
+      description:
+        "The chain counts slots by the clock, so it may be unable to continue from a saved network, which is then not a failure. Default: true if setup has a start time.",
+      examples: [true],
+    }),
   archive: z
     .boolean()
     .optional()
     .meta({
       description:
-        "All members keep every block and its state, so that missing history is a violation. Default: false.",
+        "All members keep every block and its state, so that missing history is a violation. By default, members may prune, but a saved chain that was complete must stay so; false allows that too.",
       examples: [true],
     }),
   replay: z

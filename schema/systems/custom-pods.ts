@@ -3,6 +3,7 @@ import { ExpressionLanguage, templateField } from "../expressions/templates.ts";
 import { plainText } from "../files/plain-text.ts";
 import { assembledImage, assemblySchema } from "../images/assembled-image.ts";
 import { folderImage } from "../images/folder-image.ts";
+import { volumeSourceField } from "../saved/fields.ts";
 import { cpuSchema, sizeSchema } from "../units.ts";
 import { secretPath } from "./system.ts";
 
@@ -123,6 +124,7 @@ const firstContainerFields = {
     .strictObject({
       path: absolutePath.meta({ description: "Mount path in the container.", examples: ["/data"] }),
       storage: sizeSchema({ min: "1Mi", max: "1Ti" }).prefault("1Gi").meta({ description: "Size of the volume." }),
+      from: volumeSourceField,
     })
     .optional()
     .meta({

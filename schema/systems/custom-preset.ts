@@ -32,7 +32,7 @@ export const loadFields = {
 };
 
 /** The parts of a parsed `chain` section that concern its preset. */
-type ChainSection = Readonly<Record<string, unknown>> & { readonly accounts?: number | undefined };
+export type ChainSection = Readonly<Record<string, unknown>> & { readonly accounts?: number | undefined };
 
 /** A preset with the settings of one experiment. */
 export interface PresetUse {

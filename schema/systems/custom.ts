@@ -6,6 +6,7 @@ import { networkLinks } from "../links/profiles.ts";
 import { maxMemberPods } from "../network/member-pods.ts";
 import { weightsSchema } from "../network/validators.ts";
 import { presetNamed } from "../presets/registry.ts";
+import { savedNetworkField } from "../saved/fields.ts";
 import { valueSizeSchema } from "../workload/value-sizes.ts";
 import { chainRequestsIn, groupChainSchema } from "./custom-chain.ts";
 import { createChainSchema, presetProblems } from "./custom-chain-section.ts";
@@ -21,6 +22,7 @@ import {
   podPortsOf,
 } from "./custom-containers.ts";
 import { groupProblems, groupRequestsIn, podGroupsOf, readDestinationsOf } from "./custom-groups.ts";
+import { customLayout } from "./custom-layout.ts";
 import { builtImageName, cpuLimitOf, environment, image, podFields, portsFor, programFields } from "./custom-pods.ts";
 import { accountProblems, presetClientOf, presetOf, presetOperationsIn } from "./custom-preset.ts";
 import { operationSchema, prepareSchema, type Request, roleSchema } from "./custom-requests.ts";
@@ -65,6 +67,7 @@ export const createNetworkSchema = () =>
         description:
           "Starts the programs only when the host names of all pods resolve, for programs that look up their peers once. Networks with `setup` or `chain` always wait.",
       }),
+      from: savedNetworkField,
       setup: setupSchema.optional(),
       afterStart: afterStartSchema.optional(),
       weights: weightsSchema.optional(),
@@ -251,6 +254,7 @@ export const custom = defineSystem({
     isArchive: chain?.archive,
     replay: typeof chain?.replay === "object" ? chain.replay : {},
   }),
+  savedLayout: (section) => customLayout(section, podCount(section)),
   members: podCount,
   groups: podGroupsOf,
   readBackFrom: readDestinationsOf,

@@ -35,7 +35,9 @@ export type AnySystem = SystemDefinition<SystemName, z.ZodType<AnyNetwork>, z.Zo
 
 /** Returns the system definition for a `network` section. */
 export function systemOf(network: AnyNetwork): AnySystem {
-  return withSectionOverrides(systems[network.system] as AnySystem, network);
+  const system = withSectionOverrides(systems[network.system] as AnySystem, network);
+  const startsFromSaved = system.savedLayout !== undefined && "from" in network && network.from !== undefined;
+  return startsFromSaved ? { ...system, startsFromSaved } : system;
 }
 
 /**

@@ -2,6 +2,7 @@ import { z } from "zod";
 import { orLess, orMore, type ValidationFinding } from "../advice/fixes.ts";
 import { commonFaultKinds, volumeFaultKinds } from "../faults/faults.ts";
 import { networkLinks } from "../links/profiles.ts";
+import { savedNetworkField } from "../saved/fields.ts";
 import { cpuSchema, durationSchema, formatBytes, sizeSchema } from "../units.ts";
 import { sampledKeysPerWorker, sampledShare } from "../workload/key-sample.ts";
 import { levelsOf, scheduleOf } from "../workload/rate-over-time.ts";
@@ -99,6 +100,7 @@ export const kv = defineSystem({
         description: "Number of decided entries between snapshots; the log before a snapshot is trimmed.",
         unit: "entries",
       }),
+      from: savedNetworkField,
       nodeSelectorTerms,
       links: networkLinks,
     })
@@ -116,6 +118,14 @@ export const kv = defineSystem({
     })
     .prefault({})
     .meta({ description: "Data that the driver reads and writes." }),
+  savedLayout: ({ from, replicas, storage }) => ({
+    from,
+    volumes: [{ section: "network", pods: replicas, sizeField: "network.storage", bytes: storage, mountPaths: [] }],
+    genesis: { hasSetup: false, twins: [] },
+    secrets: [],
+    configMaps: ["kv-peers"],
+    countsSlots: false,
+  }),
   members: ({ replicas }) => replicas,
   resizable: { ...kvMemberLimits, to: (network, replicas) => ({ ...network, replicas }) },
   holders: ({ replicas }) => ({ leader: 1, follower: replicas - 1 }),

@@ -9,6 +9,7 @@ import type { networkLinks } from "../links/profiles.ts";
 import type { PodGroup } from "../network/groups.ts";
 import type { Validators } from "../network/validators.ts";
 import type { Endpoint } from "../run/spec.ts";
+import type { NetworkLayout } from "../saved/network-layout.ts";
 import type { ArrivalSettings } from "../workload/rate-over-time.ts";
 
 /** The `workload` section as passed to a system's validation functions. Durations are in milliseconds. */
@@ -152,6 +153,8 @@ export interface SystemDefinition<
   readonly client?: (network: z.output<Network>) => Readonly<Record<string, unknown>>;
   /** Returns the requests whose responses are saved from each member of a network that failed. */
   readonly captures?: (network: z.output<Network>) => CaptureRequests | undefined;
+  /** For built-in systems whose section has `from`: describes what must be saved of a network. */
+  readonly savedLayout?: (network: z.output<Network>) => NetworkLayout;
   /** For systems with `hasBlocks`: how blocks become final. */
   readonly finality?: (network: z.output<Network>) => {
     /** The number of blocks on top of a final block. */

@@ -95,6 +95,8 @@ export interface LedgerReader {
 /** The connector of a built-in system. It has a ledger or state rules if the workload has operations that `servesState` lists. */
 export interface LedgerConnector extends Connector {
   readonly ledger?: LedgerReader;
+  /** Returns the keys that the first sampled writes of a run use. A saved network keeps their values. */
+  sampledKeys?(count: number): string[];
   readonly stateRules?: BuiltInStateRules;
   /** What the connector learned about the chain before the load. */
   readonly chainTraits?: {

@@ -9,6 +9,8 @@ import type { Completed } from "./load.ts";
 
 /** The part of a checker that runs in the drivers. */
 export interface RecordingChecker extends RegisteredChecker {
+  /** Waits for a condition without which the run could not be judged. An exception ends the run without a verdict. */
+  beforeJoin?(worker: JoiningWorker): Promise<void>;
   /** Starts recording in one worker, before the load. Returns undefined if the run has nothing to record. */
   record?(worker: DriverWorker): Awaitable<BuiltInRecorder | undefined>;
 }
@@ -52,6 +54,9 @@ export interface DriverWorker extends Worker {
   /** Fetches the state of the faults and of the pods from the conductor. */
   status(): Promise<Pick<RunStatus, "faults" | "unreadyPods"> & Partial<Pick<RunStatus, "workers">>>;
 }
+
+/** A worker before the start barrier. Its clock is still that of its node. */
+export type JoiningWorker = Pick<DriverWorker, "spec" | "system" | "clock" | "stop">;
 
 /** A moment after the measure phase. Times are in Unix milliseconds. */
 export interface RecoveryMoment {

@@ -8,6 +8,7 @@ import { maxDiagnosedMoments } from "../../../schema/run/conductor-api.ts";
 import type { ConductorClient } from "../load/conductor-client.ts";
 import { type RunRequest, retryOptions } from "../request.ts";
 import type { CollectedRun } from "./collect.ts";
+import { captureVolumes } from "./volumes.ts";
 
 /** The verdict is already known, so it does not wait long for a conductor that is unreachable. */
 const retryForMs = 15_000;
@@ -26,6 +27,8 @@ export async function collectDiagnostics(
   const { console } = request;
   const problem = completeRun?.spec.logs?.isBestEffort && completeRun.conductor.logs?.problem;
   if (problem) console.warn(`some of the members' log lines may be missing: ${problem}`);
+  // The volumes come first, because saving the stacks of Go programs ends them.
+  if (summary.verdict === "fail" && request.loaded.experiment.capture?.volumes) await captureVolumes(request, folder);
   console.info("saving the members' state, because the run did not pass");
   try {
     const measureAtMs = await measureStartMs(folder);

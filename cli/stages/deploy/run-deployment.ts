@@ -7,11 +7,10 @@ import { runDeadlineSeconds } from "../../../components/workload/run-spec.ts";
 import { messageOf, RunFailure } from "../../../schema/errors.ts";
 import { type RecordedStack, type Replay, replayProgram } from "../../../stacks/replay.ts";
 import type { RecordedResource } from "../../../stacks/state-difference.ts";
-import { apiErrorText, coreApi, kubeConfigOf } from "../../../targets/kube-client.ts";
+import { apiErrorText, coreApi, ifFound, kubeConfigOf } from "../../../targets/kube-client.ts";
 import { isTransientClusterError } from "../../cluster/retry.ts";
 import {
   createRunObjects,
-  ifFound,
   type RunPlace,
   removeRunObjects,
   waitForEarlierDrivers,

@@ -1,6 +1,6 @@
 import type { TargetConnection } from "../../../components/cluster-target.ts";
 import type { Deployed } from "../../../components/kubernetes/deployed.ts";
-import { withDeployedClaimNames } from "../../../components/kubernetes/stored-data.ts";
+import { isOriginField, withDeployedClaimNames } from "../../../components/kubernetes/stored-data.ts";
 import { namespaceOf } from "../../../components/names.ts";
 import { type DeploymentPlan, planDeployment } from "../../../components/plan.ts";
 import type { LoadedExperiment } from "../../../schema/load.ts";
@@ -36,7 +36,8 @@ export async function planOnCluster(
   const plan = await planFor(chosen, loaded, deployed);
   const changes = await dataChangesOnCluster(place, plan.known, withDeployedClaimNames(deployed, plan.wanted));
   const at = loaded.files[0] ?? "";
-  const losesData = refuseDataLoss(changes, { override: "--discard-data", isAllowed: discard, at });
+  const override = changes.some(({ field }) => isOriginField(field)) ? "--fresh" : "--discard-data";
+  const losesData = refuseDataLoss(changes, { override, isAllowed: discard, at });
   const outcome = Object.keys(plan.known).length === 0 ? "none" : losesData ? "discarded" : "kept";
   return { plan, data: { outcome, changes } } as const;
 }

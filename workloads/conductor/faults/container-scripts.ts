@@ -9,6 +9,10 @@ import { awaitTerminationScript, shellCommand } from "./signal-scripts.ts";
 
 type ProcessCounts = NonNullable<FaultEvidence["members"][number]["processes"]>;
 
+/** Returns the definition of the function `pids`, which lists the processes of one container of a pod. */
+export const pidsFunction = (uid: string): string =>
+  `pids() { grep -l "/${uid}/containers/$1/" /proc/[0-9]*/mountinfo 2> /dev/null | cut -d / -f 3; }`;
+
 /**
  * Returns a script that stops a container's processes and prints `stopped <count>`. Afterwards, the positional arguments
  * are their PIDs, and the function `report` prints the process counts of all containers. The signal is repeated until
@@ -16,7 +20,7 @@ type ProcessCounts = NonNullable<FaultEvidence["members"][number]["processes"]>;
  */
 const stopContainerScript = ({ uid, containers = [] }: Pod, container: string): string => `
 trap "" TERM HUP INT PIPE
-pids() { grep -l "/${uid}/containers/$1/" /proc/[0-9]*/mountinfo 2> /dev/null | cut -d / -f 3; }
+${pidsFunction(uid)}
 count() {
   running=0 stopped=0
   for pid in $(pids "$1"); do

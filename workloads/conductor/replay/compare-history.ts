@@ -5,7 +5,14 @@ import { normalizeHex } from "../../core/hex.ts";
 import { firstDifference, formatPath, formatValue, matchesAnyField, valueAt } from "../../core/json-difference.ts";
 import { describeRequest, hasContent, readAnswers } from "../../core/read-answers.ts";
 import type { PresetBlockReader } from "../../core/whole-answers.ts";
-import { type ChainAccess, finalHeightOf, hasSuccessor, ifAnswered, nextBlockOf, rankWitnesses } from "./witnesses.ts";
+import {
+  type ChainAccess,
+  finalHeightOf,
+  findFirstBlock,
+  ifAnswered,
+  isGenesisOrNext,
+  rankWitnesses,
+} from "./witnesses.ts";
 
 /** A longer history is sampled evenly. The hash of a block covers the earlier ones. */
 const maxHeights = 500;
@@ -87,7 +94,7 @@ export async function compareHistory(
   }
   return {
     firstHeight: first.height,
-    startsAtGenesis: /^(0x)?0*$/.test(first.parent ?? "unknown") || (await hasSuccessor(access, node, 0)),
+    startsAtGenesis: await isGenesisOrNext(access, node, first),
     compared: tallies.map(({ subject, heights, highest }) => ({ subject, heights, highest })),
     ...(missingHeight !== undefined && { missingHeight }),
     ...(difference && { difference }),
@@ -118,21 +125,6 @@ async function compareTransactions(
     return { ...place, subject: `transaction ${formatValue(missing)}`, replayed: "missing", expected: "present" };
   }
   return undefined;
-}
-
-/** Finds the lowest block by bisection, because a chain can start at any height. */
-async function findFirstBlock(access: ChainAccess, node: Endpoint, top: number) {
-  let first = await nextBlockOf(access, node, 1);
-  let low = first === undefined ? 2 : top + 1;
-  let high = top;
-  while (low <= high) {
-    const middle = Math.floor((low + high) / 2);
-    const found = await nextBlockOf(access, node, middle);
-    if (found === undefined) low = middle + 1;
-    else high = middle - 1;
-    first = found ?? first;
-  }
-  return first;
 }
 
 /** Returns heights in descending order. */

@@ -91,7 +91,7 @@ describe("applying the suggested fix resolves the problem", () => {
 });
 
 describe("every error message in schema/", () => {
-  /** Errors about file syntax, studies, a project's presets and deployed networks have separate tests. */
+  /** Errors about file syntax, studies, a project's presets, and deployed or saved networks have separate tests. */
   const testedElsewhere = [
     "load.ts",
     "documents.ts",
@@ -104,6 +104,7 @@ describe("every error message in schema/", () => {
     "name-conflicts.ts",
     "experiment-sources.ts",
     "schema/study/",
+    "schema/saved/",
   ];
 
   test("is triggered by an example in mistakes.ts", () => {

@@ -1,8 +1,11 @@
 /** Connects streams to a command in a container. */
-import { PassThrough, type Readable, type Writable } from "node:stream";
+
+import { PassThrough, type Readable, Writable } from "node:stream";
 import { Exec, type KubeConfig, type V1Status } from "@kubernetes/client-node";
-import { EnvironmentError, RunFailure } from "../../schema/errors.ts";
-import type { PodCommand } from "../../schema/run/spec.ts";
+import { WebSocketHandler } from "@kubernetes/client-node/dist/web-socket-handler.js";
+import { type ClientOptions, WebSocket } from "ws";
+import { EnvironmentError, RunFailure } from "../schema/errors.ts";
+import type { PodCommand } from "../schema/run/spec.ts";
 
 export interface PodStreams {
   readonly stdin: Readable;
@@ -10,6 +13,8 @@ export interface PodStreams {
   readonly stderr: Writable;
   /** Gives the command a terminal with the size of `stdout`. */
   readonly tty: boolean;
+  /** True if the command cannot finish before it has seen the end of its input. */
+  readonly needsEndOfInput?: boolean;
   readonly signal: AbortSignal;
 }
 
@@ -17,6 +22,13 @@ export interface PodStreams {
 const pingIntervalMs = 20_000;
 /** Before this protocol of Kubernetes 1.30, the client can end the input only by closing the entire connection. */
 const halfCloseProtocol = "v5.channel.k8s.io";
+
+/** Masking in JavaScript would take most of an upload's CPU time. It protects only proxies, which cannot read TLS. */
+const openSocket = (url: string, protocols: string[], options: ClientOptions): WebSocket =>
+  new WebSocket(url, protocols, {
+    ...options,
+    ...(url.startsWith("wss:") && { generateMask: (mask) => mask.fill(0) }),
+  });
 
 /**
  * Runs a command with the given streams, and returns its exit code.
@@ -27,30 +39,42 @@ export async function attachToPod(
   config: KubeConfig,
   { namespace, pod }: { readonly namespace: string; readonly pod: string },
   { container, command }: PodCommand,
-  { stdin, stdout, stderr, tty, signal }: PodStreams,
+  { stdin, stdout, stderr, tty, needsEndOfInput, signal }: PodStreams,
 ): Promise<number> {
   const ended = Promise.withResolvers<V1Status | undefined>();
   const input = new PassThrough();
-  const socket = await new Exec(config)
+  const socket = await new Exec(config, new WebSocketHandler(config, openSocket))
     .exec(namespace, pod, container, [...command], stdout, tty ? null : stderr, input, tty, ended.resolve)
     .catch(({ message }: { readonly message: string }) => {
       const fix = `This needs a running container, and the verbs get and create on pods/exec in ${namespace}.`;
       throw new EnvironmentError(`Cannot run a command in ${pod}: ${message}.`, fix);
     });
+  if (needsEndOfInput && socket.protocol !== halfCloseProtocol) {
+    socket.terminate();
+    throw new EnvironmentError(
+      `Cannot send data to ${pod} with ${socket.protocol}.`,
+      "This needs Kubernetes 1.30 or later.",
+    );
+  }
   const stop = () => ended.resolve(undefined);
   socket.on("close", stop);
   signal.addEventListener("abort", stop);
   if (signal.aborted) stop();
-  // The client ignores backpressure, so a slow reader would make it buffer an entire volume.
+  // The client ignores backpressure in both directions, so a slow reader would make it buffer an entire volume.
   socket.on("message", () => stdout.writableNeedDrain && socket.pause());
   stdout.on("drain", () => socket.resume());
-  stdin.pipe(input, { end: socket.protocol === halfCloseProtocol });
+  const sender = new Writable({
+    // The first byte is the channel of standard input. A failed write closes the socket, which ends the command.
+    write: (chunk, _, done) => socket.send(Buffer.concat([Buffer.of(0), chunk]), () => done()),
+    final: (done) => void input.end(done),
+  });
+  stdin.pipe(sender, { end: socket.protocol === halfCloseProtocol });
   const pings = setInterval(() => socket.ping(), pingIntervalMs);
 
   const status = await ended.promise;
   clearInterval(pings);
   signal.removeEventListener("abort", stop);
-  stdin.unpipe(input);
+  stdin.unpipe(sender);
   socket.terminate();
   signal.throwIfAborted();
   return exitCodeOf(status, `container ${container} of ${pod}`);

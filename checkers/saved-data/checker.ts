@@ -1,0 +1,40 @@
+import { faultKindsOf, kindNeeds } from "../../schema/faults/faults.ts";
+import { readBackLimitMs } from "../../schema/run/time-limits.ts";
+import { layoutOf, savedNetworkOf } from "../../schema/saved/layout.ts";
+import { emptySample } from "../../schema/saved/sample.ts";
+import type { BuiltInChecker } from "../checker.ts";
+import { limits } from "../shared/liveness/limits.ts";
+
+/** Checks that a network still serves the sample in the file that it started from. */
+export const savedData: BuiltInChecker = {
+  name: "saved-data",
+  title: "Saved data",
+  check: { name: "saved-data", title: "Could the saved blocks and writes be read after the load?" },
+  appliesTo: ({ startsFromSaved }) => startsFromSaved === true,
+  isOptIn: true,
+  properties: { "saved-data": { title: "The saved blocks and writes are still there" } },
+  metrics: {},
+  violations: { "lost-saved-data": { description: "Data of the saved network was lost or changed." } },
+  plan: (experiment, system) => {
+    const { network, waive } = experiment;
+    const manifest = savedNetworkOf(network)?.manifest;
+    if (manifest === undefined) return undefined;
+    const { savedAt, generation } = manifest;
+    const { isArchive, settle = limits.settleMs } = system.finality?.(network) ?? {};
+    const resumeLimitMs = layoutOf(network)?.countsSlots ? 4 * settle : undefined;
+    const sample = waive?.includes("saved-data") ? emptySample : manifest.sample;
+    const wipesPods = faultKindsOf(experiment).some((kind) => kindNeeds(kind, "volume-deletion"));
+    const saved = { savedAt, generation, sample, isArchive, wipesPods, resumeLimitMs };
+    return { spec: { saved }, afterLoadMs: 3 * readBackLimitMs + (resumeLimitMs ?? 0) };
+  },
+  beforeJoin: async (worker) => {
+    if (worker.spec.saved !== undefined)
+      await (await import("./resumption.ts")).awaitResumption(worker, worker.spec.saved);
+  },
+  record: async (worker) => {
+    const { saved } = worker.spec;
+    return saved && worker.index === 0 ? (await import("./record.ts")).record(worker, saved) : undefined;
+  },
+  judge: async ({ spec, observations }) =>
+    spec.saved && (await import("./judge.ts")).judge(spec.saved, observations[0]),
+};

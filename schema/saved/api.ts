@@ -1,0 +1,25 @@
+/**
+ * The conductor's part in saving a network. Both routes need the token of {@link saveTokenName}.
+ *
+ * - `POST /v1/save/sample` takes a {@link SampleRequest}, and returns a sample of the network's data.
+ * - `POST /v1/save/lease` lets members stay stopped for another {@link saveLeaseMs}.
+ */
+import { z } from "zod";
+import { runSpecSchema } from "../run/spec.ts";
+
+/** `depth` is the number of blocks on top of a final block. */
+export const sampleRequestSchema = z.object({ spec: runSpecSchema, depth: z.int().min(0) });
+export type SampleRequest = z.output<typeof sampleRequestSchema>;
+
+export const savePath = "/v1/save";
+
+/** No run can have this name. */
+export const saveTokenName = "/save";
+
+/** The members continue if the command that saves them has been silent for this long. */
+export const saveLeaseMs = 20_000;
+
+/** The prefix that makes the image of a container invalid, so that the kubelet stops it and cannot start it again. */
+export const stoppedImagePrefix = "orrery-save!";
+
+export const sampleLimitMs = 120_000;

@@ -1,0 +1,35 @@
+/** Connects the Pulumi program with the code that fills volumes. That code loads slowly, so it is imported on demand. */
+import type { KubeConfig } from "@kubernetes/client-node";
+import * as pulumi from "@pulumi/pulumi";
+import type { DeploymentPlan } from "../components/plan.ts";
+import { messageOf } from "../schema/errors.ts";
+import { hasInitialData } from "../schema/saved/layout.ts";
+import type { TransferOptions } from "./restore/transfer-progress.ts";
+
+const pulumiOptions: TransferOptions = {
+  report: (text) => void pulumi.log.info(text),
+  signal: new AbortController().signal,
+};
+
+/**
+ * Verifies the initial data of a new network, and returns the function that fills the volumes of a StatefulSet.
+ *
+ * @throws InputError if the data cannot be used
+ */
+export async function prepareInitialData(
+  plan: DeploymentPlan,
+  connect: () => Promise<KubeConfig>,
+  options = pulumiOptions,
+): Promise<(statefulSet: object) => Promise<void>> {
+  const { network } = plan.experiment;
+  if (hasInitialData(network) && Object.keys(plan.known).length === 0)
+    await (await import("./restore/verify.ts")).verifyInitialData(network, options);
+  return async (statefulSet) => {
+    const { fillVolumes } = await import("./restore/fill-volumes.ts");
+    await fillVolumes(await connect(), plan, statefulSet, options).catch((error: unknown) => {
+      throw new pulumi.RunError(
+        `the volumes were not filled: ${messageOf(error)}. No pod has started on them; the next deployment fills them again.`,
+      );
+    });
+  };
+}
