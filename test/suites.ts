@@ -306,6 +306,12 @@ export const suites = {
   /** Several networks at once: a card that is killed and resumed, `gc`, and a CI job. */
   parallel: { level: "all", include: e2e("parallel"), setup: ["cluster"], covers: ["cli/slots", "cli/studies"] },
   /** The `evm` preset on geth: nonces under faults, and a member that serves wrong state. */
+  saved: {
+    level: "all",
+    include: e2e("saved-networks", "saved-interruptions"),
+    setup: ["cluster"],
+    covers: ["schema/saved", "stacks/restore", "cli/save", "checkers/saved-data", "workloads/conductor/save"],
+  },
   evm: {
     level: "all",
     include: e2e("evm"),

@@ -109,6 +109,19 @@ describeWithDocker("kind", () => {
     expect(await pageStatus(fixture, controlPlane, `unknown.${domain}`)).toBe("404");
   });
 
+  test("a network that was saved on the embedded cluster passes, and can be saved again", async () => {
+    const file = await write("moved", kv("moved", { measure: "20s" }));
+    destroyAfterTest(file);
+    const from = `network.from=${resolve("test/fixtures/saved/kv-format-1.orrery")}`;
+    const outcome = await measure(() => run(file, undefined, "--set", from));
+    expectVerdict(outcome, "pass");
+    expect(outcome.summary.properties?.find(({ name }) => name === "saved-data")?.text).toContain("198 writes");
+    expect(new Set((await membersOf(file)).map(({ node }) => node)).size).toBeGreaterThan(1);
+    expect(await succeed(["save", file, join(fixture.folder, "again.orrery"), "--target", "kind"])).toContain(
+      "saved 3 volumes",
+    );
+  });
+
   test("a report card passes in two slots, and skips the power failure because the volumes are folders", async () => {
     const file = await write("card", kv("card", { measure: "20s" }));
     const results = join(fixture.folder, "results");

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { cluster } from "../support/cluster.ts";
 import { type Run, runExperiment } from "../support/run-experiment.ts";
+import { expectSavedData, testNetwork } from "../support/saved-runs.ts";
 import { expectVerdict } from "../support/verdict.ts";
 
 const propertyOf = ({ summary }: Run, property: string) => summary.properties?.find(({ name }) => name === property);
@@ -59,6 +60,22 @@ describe.skipIf(!cluster.available)("the cosmos preset on wasmd", () => {
     const outcome = await run("cosmos-upgrade");
     expectVerdict(outcome, "pass");
     expect(["upgrade", "replay"].map((name) => propertyOf(outcome, name)?.state)).toEqual(["held", "held"]);
+  });
+
+  test("the example passes from a saved network", async () => {
+    const network = await testNetwork("examples/cosmos.yaml");
+    const file = await network.runAndSave("faults=[]", "workload.phases.measure=25s");
+    expectSavedData(await run("cosmos", `network.from=${file}`), "held", /blocks.* at member-0/);
+  });
+
+  test("the governance upgrade passes from a chain that the old release has grown for ten minutes", {
+    timeout: 3_600_000,
+  }, async () => {
+    const network = await testNetwork("examples/cosmos-upgrade.yaml");
+    const file = await network.runAndSave("actions=[]", "network.chain.replay=false", "workload.phases.measure=10m");
+    const outcome = await run("cosmos-upgrade", `network.from=${file}`);
+    expectSavedData(outcome, "held", /32 blocks/);
+    expect(propertyOf(outcome, "replay")?.text).toMatch(/synced heights 1 to \d{3}/);
   });
 
   describe("with wasmd 0.60.8 and 0.60.11", () => {

@@ -1,14 +1,12 @@
-import { spawn } from "node:child_process";
-import { once } from "node:events";
 import { readdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { createInterface } from "node:readline";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { namespaceOf } from "../../components/names.ts";
 import type { StudyRecord } from "../../schema/study/record.ts";
 import { coreApi } from "../../targets/kube-client.ts";
 import { orrery, removeStack } from "../support/cli.ts";
 import { cluster } from "../support/cluster.ts";
+import { runUntil } from "../support/run-until.ts";
 import { temporaryFolder } from "../support/toolchain.ts";
 
 const timeout = 1_200_000;
@@ -30,21 +28,6 @@ async function lightNetwork() {
   await writeFile(file, JSON.stringify(experiment));
   const results = join(folder, "results");
   return { results, args: [file, "--results", results, "--json"] };
-}
-
-/** Starts a command, and returns once it has printed a line. The result kills it with SIGKILL. */
-async function runUntil(args: readonly string[], line: RegExp): Promise<() => Promise<unknown>> {
-  const env = { ...process.env, ...cluster.environment() };
-  const child = spawn(process.execPath, ["cli/orrery.js", ...args], { env, stdio: ["ignore", "ignore", "pipe"] });
-  const exited = once(child, "exit");
-  const kill = async () => void (child.kill("SIGKILL") && (await exited));
-  onTestFinished(kill);
-  const lines: string[] = [];
-  for await (const text of createInterface(child.stderr)) {
-    if (line.test(text)) return kill;
-    lines.push(text);
-  }
-  throw new Error(`the command ended before it printed ${line}:\n${lines.join("\n")}`);
 }
 
 async function leftovers(): Promise<string[]> {
