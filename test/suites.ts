@@ -113,7 +113,12 @@ export const suites = {
     setup: ["cluster"],
     covers: [
       ...system("custom"),
-      ...["checkers/chain", "presets/{cometbft,*.ts}", "images/{assembled*,go-install.sh}", "cli/commands/new.ts"],
+      ...[
+        "checkers/chain",
+        "presets/{cometbft,*.ts}",
+        "images/{assembled*,go-install.sh}",
+        "cli/{examples,commands/new}.ts",
+      ],
       ...["examples/{cometbft,geth-clique}.yaml", "examples/setup", "checkers/state"],
     ],
   },

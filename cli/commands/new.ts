@@ -5,8 +5,10 @@ import { Command } from "commander";
 import { z } from "zod";
 import { runnerProblems, workflowFiles } from "../../ci/workflow-files.ts";
 import { fileInputError, InputError } from "../../schema/errors.ts";
+import { isStudy } from "../../schema/study/study.ts";
 import { starterSystem } from "../../schema/systems/index.ts";
 import { isInstalled, sourceRoot } from "../../toolchain/source-root.ts";
+import { type ExampleCopy, exampleCopy, exampleNames } from "../examples.ts";
 import { packageFolder } from "../pulumi/project.ts";
 import { type CommonOptions, openSession } from "../terminal/session.ts";
 
@@ -22,15 +24,7 @@ const gitignoreEntries = [
   ...["local", "kind", "minikube"].map((target) => `stacks/Pulumi.*-${target}.yaml`),
 ];
 
-const readExample = (file: string): string => readFileSync(join(sourceRoot, "examples", file), "utf8");
-
-/** The names of the example experiments, excluding studies. Each built-in system has an example of the same name. */
-const exampleNames = readdirSync(join(sourceRoot, "examples"))
-  .filter((file) => file.endsWith(".yaml") && /^network:/m.test(readExample(file)))
-  .map((file) => file.replace(/\.yaml$/, ""))
-  .sort();
-
-/** `orrery new [system]`: creates an example experiment and the project files that it needs. */
+/** `orrery new [system]`: creates an example experiment or study, and the project files that it needs. */
 export const command = new Command()
   .argument(
     "[system]",
@@ -48,8 +42,7 @@ export const command = new Command()
     }
     const project = packageFolder(process.cwd());
     const experiment = existing ?? `${system}.yaml`;
-    const included = existing === undefined ? includedBy(experiment) : [];
-    const files = existing === undefined ? exampleFiles(experiment, included) : new Map<string, string>();
+    const { files, reused }: ExampleCopy = existing === undefined ? exampleCopy(experiment) : { files: new Map() };
     // A workflow that ran only the default example would pass without testing the user's own network.
     const tested = [...new Set([...(args.length === 0 ? readdirSync(".").filter(isExperimentFile) : []), experiment])];
     if (options.workflow === true)
@@ -69,10 +62,8 @@ export const command = new Command()
       for (const problem of await runnerProblems(project)) console.warn(problem);
     }
     const install = isNew ? "npm install && " : "";
-    console.result(
-      `written: ${written.join(", ")}\nrun it: ${install}npx orrery run ${experiment} --destroy\nthen get a report card: npx orrery check ${experiment}`,
-      written,
-    );
+    if (reused !== undefined) console.info(`${experiment} uses your existing ${reused}, which is unchanged`);
+    console.result(`written: ${written.join(", ")}\n${nextSteps(experiment, install)}`, written);
   });
 
 const isExperimentFile = (file: string): boolean =>
@@ -80,19 +71,10 @@ const isExperimentFile = (file: string): boolean =>
   statSync(file, { throwIfNoEntry: false })?.isFile() === true &&
   /^\W*schema\W+orrery\//m.test(readFileSync(file, "utf8"));
 
-const includedBy = (experiment: string): string[] =>
-  [...readExample(experiment).matchAll(/!file ([\w./-]+)/g)].map(([, file = ""]) => file);
-
-/**
- * Returns the contents of an example's files by path. Variants of an example share included files, so a file that
- * already exists with the same contents is skipped.
- */
-function exampleFiles(experiment: string, included: readonly string[]): Map<string, string> {
-  const missing = included.filter((file) => !existsSync(file) || readFileSync(file, "utf8") !== readExample(file));
-  return new Map([
-    [resolve(experiment), exampleWithSchemaPath(experiment)],
-    ...missing.map((file) => [resolve(file), readExample(file)] as const),
-  ]);
+/** Returns the commands that use a file, after `install` if the project is new. */
+function nextSteps(file: string, install: string): string {
+  if (isStudy(readFileSync(file, "utf8"))) return `run it: ${install}npx orrery study ${file}`;
+  return `run it: ${install}npx orrery run ${file} --destroy\nthen get a report card: npx orrery check ${file}`;
 }
 
 /** @throws InputError if any of the files already exists */
@@ -102,13 +84,6 @@ function requireFilesAbsent(files: readonly string[]): void {
     .filter((file) => existsSync(file))
     .map((file) => ({ path: relative(process.cwd(), file), rule: "already exists and will not be overwritten.", fix }));
   if (problems.length > 0) throw new InputError(problems);
-}
-
-/** Returns an example with a relative path to the JSON Schema, which editors use for completion and validation. */
-function exampleWithSchemaPath(file: string): string {
-  const schema = relative(process.cwd(), join(sourceRoot, "schema/experiment.schema.json"));
-  const text = readExample(file).replace(/^# yaml-language-server:.*\n/, "");
-  return `# yaml-language-server: $schema=${schema.startsWith(".") ? schema : `./${schema}`}\n${text}`;
 }
 
 const parentManifestSchema = z.object({ dependencies: z.object({ orrery: z.string() }) });

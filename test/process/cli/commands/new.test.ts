@@ -5,6 +5,7 @@ import { afterEach, beforeEach, expect, test } from "vitest";
 import { parse } from "yaml";
 import orreryPackage from "../../../../package.json" with { type: "json" };
 import { loadExperiment } from "../../../../schema/load.ts";
+import { loadStudy } from "../../../../schema/study/load.ts";
 import { execute } from "../../../support/cli.ts";
 
 let cwd: string;
@@ -96,11 +97,27 @@ test("`orrery new` reuses the files that two examples share, but fails if the us
   expect((await write("litecoin")).stderr).toMatch(/setup\/litecoin\.conf.*already exists/s);
 });
 
-test.each(["study-kv", "../examples/kv", "chain"])(
-  "`orrery new %s` fails and lists the available examples",
-  async (name) => {
-    const { code, stderr } = await orreryNew(name);
-    expect([code, await readdir(cwd)]).toEqual([3, []]);
-    expect(stderr).toContain("cometbft, cometbft-sentries, cosmos,");
-  },
-);
+test("`orrery new` copies a study together with its experiment and the experiment's files", async () => {
+  const args = [resolve("cli/orrery.js"), "new", "break-cometbft"];
+  const { stdout, stderr } = await execute(process.execPath, args, { cwd });
+  expect(stdout, stderr).toContain("written: break-cometbft.yaml, cometbft.yaml, setup/cometbft.sh, package.json");
+  expect(stdout).toMatch(/npx orrery study break-cometbft\.yaml\n?$/);
+  expect((await loadStudy(join(cwd, "break-cometbft.yaml"))).base.experiment.name).toBe("cometbft");
+});
+
+test("a copied study uses the project's modified experiment, and never replaces an existing study", async () => {
+  await writeFile(join(cwd, "geth-clique.yaml"), "my experiment");
+  const { stdout, stderr } = await orreryNew("capacity-evm");
+  expect(JSON.parse(stdout), stderr).toEqual(["capacity-evm.yaml", "package.json", ".gitignore"]);
+  expect(stderr).toContain("capacity-evm.yaml uses your existing geth-clique.yaml");
+  expect(await readFile(join(cwd, "geth-clique.yaml"), "utf8")).toBe("my experiment");
+  await writeFile(join(cwd, "capacity-evm.yaml"), "my study");
+  expect((await orreryNew("capacity-evm")).code).toBe(3);
+  expect(await readFile(join(cwd, "capacity-evm.yaml"), "utf8")).toBe("my study");
+});
+
+test.each(["../examples/kv", "chain"])("`orrery new %s` fails and lists the available examples", async (name) => {
+  const { code, stderr } = await orreryNew(name);
+  expect([code, await readdir(cwd)]).toEqual([3, []]);
+  expect(stderr).toContain("cometbft, cometbft-sentries, cosmos,");
+});

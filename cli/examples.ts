@@ -1,0 +1,47 @@
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { join, relative, resolve } from "node:path";
+import { isStudy } from "../schema/study/study.ts";
+import { sourceRoot } from "../toolchain/source-root.ts";
+
+const readExample = (file: string): string => readFileSync(join(sourceRoot, "examples", file), "utf8");
+
+/** The names of the example experiments and studies. Each built-in system has an example of the same name. */
+export const exampleNames = readdirSync(join(sourceRoot, "examples"))
+  .filter((file) => file.endsWith(".yaml"))
+  .map((file) => file.replace(/\.yaml$/, ""))
+  .sort();
+
+export interface ExampleCopy {
+  /** The contents of the files to write, by path. */
+  readonly files: Map<string, string>;
+  /** The experiment of a study, if the working directory already has it. */
+  readonly reused?: string;
+}
+
+/** Returns the files that an example needs in the working directory. A study runs the user's experiment, if it exists. */
+export function exampleCopy(file: string): ExampleCopy {
+  const text = readExample(file);
+  if (!isStudy(text)) return { files: experimentFiles(file) };
+  const study = [resolve(file), text] as const;
+  const [, experiment = ""] = /^experiment: (\S+)/m.exec(text) ?? [];
+  return existsSync(experiment)
+    ? { files: new Map([study]), reused: experiment }
+    : { files: new Map([study, ...experimentFiles(experiment)]) };
+}
+
+/** Variants of an example share included files, so a file that already exists with the same contents is skipped. */
+function experimentFiles(experiment: string): Map<string, string> {
+  const included = [...readExample(experiment).matchAll(/!file ([\w./-]+)/g)].map(([, file = ""]) => file);
+  const missing = included.filter((file) => !existsSync(file) || readFileSync(file, "utf8") !== readExample(file));
+  return new Map([
+    [resolve(experiment), exampleWithSchemaPath(experiment)],
+    ...missing.map((file) => [resolve(file), readExample(file)] as const),
+  ]);
+}
+
+/** Returns an example with a relative path to the JSON Schema, which editors use for completion and validation. */
+function exampleWithSchemaPath(file: string): string {
+  const schema = relative(process.cwd(), join(sourceRoot, "schema/experiment.schema.json"));
+  const text = readExample(file).replace(/^# yaml-language-server:.*\n/, "");
+  return `# yaml-language-server: $schema=${schema.startsWith(".") ? schema : `./${schema}`}\n${text}`;
+}
