@@ -1,6 +1,6 @@
 import { faultKindsOf, kindNeeds } from "../../schema/faults/faults.ts";
 import { readBackLimitMs } from "../../schema/run/time-limits.ts";
-import { layoutOf, savedNetworkOf } from "../../schema/saved/layout.ts";
+import { readSavedNetwork } from "../../schema/saved/read-file.ts";
 import { emptySample } from "../../schema/saved/sample.ts";
 import type { BuiltInChecker } from "../checker.ts";
 import { limits } from "../shared/liveness/limits.ts";
@@ -17,11 +17,12 @@ export const savedData: BuiltInChecker = {
   violations: { "lost-saved-data": { description: "Data of the saved network was lost or changed." } },
   plan: (experiment, system) => {
     const { network, waive } = experiment;
-    const manifest = savedNetworkOf(network)?.manifest;
-    if (manifest === undefined) return undefined;
+    const layout = system.savedLayout?.(network);
+    if (layout?.from === undefined) return undefined;
+    const { manifest } = readSavedNetwork(layout.from);
     const { savedAt, generation } = manifest;
     const { isArchive, settle = limits.settleMs } = system.finality?.(network) ?? {};
-    const resumeLimitMs = layoutOf(network)?.countsSlots ? 4 * settle : undefined;
+    const resumeLimitMs = layout.countsSlots ? 4 * settle : undefined;
     const sample = waive?.includes("saved-data") ? emptySample : manifest.sample;
     const wipesPods = faultKindsOf(experiment).some((kind) => kindNeeds(kind, "volume-deletion"));
     const saved = { savedAt, generation, sample, isArchive, wipesPods, resumeLimitMs };
