@@ -54,12 +54,15 @@ if [ $# -gt 0 ]; then
 elif try_install "$program"; then
   copy_libraries
   exit
+elif grep -q 'loading deprecation for' log; then
+  # `go install` reads the list of a module's versions, which a proxy that serves only exact versions does not have.
+  module=$(find_module)
 else
   grep -Eq '(replace|exclude) directives' log || fail_with_messages
   module=$(sed -n 's/.*(in \(.*@.*\)):$/\1/p' log)
 fi
 
-# `go install` refuses modules with such directives, and cannot change a dependency, so the program is built inside a copy
+# Where `go install` cannot be used, or a dependency must be changed, the program is built inside a copy
 # of its module. Replacements by other modules apply. Replacements by folders outside the copy are dropped, and the
 # required versions of those modules are used.
 go mod download "$module"

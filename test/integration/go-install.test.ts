@@ -86,6 +86,14 @@ test("a program is built from the module proxy", async () => {
   expect(await install("example.com/plain/cmd/node@v1.0.0")).toBe("sibling original");
 });
 
+test("a program is built from a proxy that does not list the versions of its module", async () => {
+  await publish("unlisted", "", {
+    "cmd/node/main.go": 'package main\nimport "os"\nfunc main() { os.Stdout.WriteString("built") }',
+  });
+  await rm(join(folder, "proxy/example.com/unlisted/@v/list"));
+  expect(await install("example.com/unlisted/cmd/node@v1.0.0")).toBe("built");
+});
+
 test("go.mod `replace` directives are applied if they point to a module, and ignored if they point to an outside folder", async () => {
   expect(await install("example.com/replacing/cmd/node@v1.0.0")).toBe("sibling fork");
 });
