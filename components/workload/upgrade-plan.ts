@@ -48,6 +48,7 @@ export function planUpgrades(
       ...(interval !== undefined && { intervalMs: interval }),
       ...(activatesAt !== undefined && { activatesAt }),
       ...(upgrade.switch !== undefined && { switch: upgrade.switch }),
+      ...(killsOldVersion(upgrade) && { kills: true }),
       // The upgrade of a group at the same block follows the proposal of the members.
       ...(upgrade.proposal !== undefined && group === undefined && { proposal: upgrade.proposal }),
     });
@@ -55,6 +56,9 @@ export function planUpgrades(
   }
   return planned;
 }
+
+const killsOldVersion = ({ stop, proposal }: Upgrade): boolean =>
+  stop === undefined ? proposal !== undefined : stop === "kill";
 
 function planPods(upgrade: Upgrade, experiment: Experiment, endpoints: readonly Endpoint[]) {
   const { members, group, late, crashes } = upgrade;

@@ -95,6 +95,7 @@ function procedureProblems(
   if (precedesLoad) {
     const fields = [
       upgrade.proposal === undefined ? "switch" : "proposal",
+      "stop",
       "late",
       "interval",
       "activatesAt",
@@ -108,7 +109,7 @@ function procedureProblems(
     ...(hasVolumes ? [] : refuse(["crashes"], "the pods have no volume, so they cannot crash at a disk operation.")),
     ...(followsChain ? [] : refuse(["switch", "activatesAt"], "the pods have no block height; that needs `chain`.")),
     ...(upgrade.switch === undefined
-      ? refuse(["late"], "it needs a coordinated upgrade, with `switch`.")
+      ? refuse(["stop", "late"], "it needs a coordinated upgrade, with `switch`.")
       : refuse(["interval", "activatesAt"], "it applies only to a rolling upgrade, without `switch`.")),
     ...collectFindings(
       followsChain === true &&

@@ -73,6 +73,14 @@ export const procedureSchema = z.object({
         "Name of an upgrade that the validators vote on, and that halts the chain after the block in `at`. Each member switches when it logs that halt. It needs a preset with governance.",
       examples: ["v2"],
     }),
+  stop: z
+    .enum(["graceful", "kill"])
+    .optional()
+    .meta({
+      description:
+        "The way in which a coordinated upgrade ends the old version: with SIGTERM or with SIGKILL. Default: kill with a `proposal`, as Cosmovisor does, and otherwise graceful.",
+      examples: ["kill"],
+    }),
   late: z
     .array(
       z.strictObject({

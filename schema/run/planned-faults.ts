@@ -90,6 +90,8 @@ export const plannedUpgrade = z.strictObject({
   switch: z.union([z.enum(["height", "exit"]), z.strictObject({ log: z.string() })]).optional(),
   /** The name of the upgrade that the validators vote on. */
   proposal: z.string().optional(),
+  /** True if the old version is ended with SIGKILL. */
+  kills: z.literal(true).optional(),
   /** The delays of late pods, and the crashes of the new version, by pod. */
   delaysMs: z.record(z.string(), z.number()).optional(),
   crashes: z.record(z.string(), storedCrashPoint.extend({ kind: crashKindSchema })).optional(),

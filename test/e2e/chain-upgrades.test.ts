@@ -47,6 +47,18 @@ describe.skipIf(!cluster.available)("upgrades of chains", () => {
     expect(resultOf(outcome, "upgrade")).toMatch(/^violated: .* started on an empty volume: .*cannot migrate/);
   });
 
+  test.each([
+    ["unclean", "kill", "fail"],
+    ["unclean", "graceful", "pass"],
+    ["none", "kill", "pass"],
+  ] as const)("with the bug %s, `stop: %s` gives the verdict %s", async (bug, stop, verdict) => {
+    const actions = [{ at: { blocks: 5 }, upgrade: { env: { VERSION: "2" }, switch: "height", stop } }];
+    const settings = ["network.env.HALT_HEIGHT=0", "network.chain.replay=false", `network.env.BUG=${bug}`];
+    const outcome = await run(smallChain, ...settings, `actions=${JSON.stringify(actions)}`);
+    expectVerdict(outcome, verdict);
+    expect(resultOf(outcome, "upgrade")).toMatch(verdict === "fail" ? /^violated: .*was not closed/ : /^held/);
+  });
+
   test("a version that starts only once on the migrated data fails the run", async () => {
     const outcome = await run(smallChain, "network.env.BUG=restart", "network.chain.replay=false");
     expectVerdict(outcome, "fail");

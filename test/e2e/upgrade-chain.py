@@ -7,11 +7,13 @@ The last member makes a block when transactions wait and two other members have 
 - clock: the state depends on the age of a block when it is applied.
 - format: version 2 cannot read the data of version 1.
 - restart: version 2 repeats its migration at every start, which succeeds only once.
+- unclean: version 2 can migrate only data that version 1 has closed at SIGTERM.
 """
 
 import hashlib
 import json
 import os
+import signal
 import sys
 import threading
 import time
@@ -25,6 +27,7 @@ HALT_HEIGHT = int(os.environ["HALT_HEIGHT"])
 BUG = os.environ["BUG"]
 HOST, HOSTS = sys.argv[1], sys.argv[2].split(",")
 OLD_FILE, FILE = Path("/data/old.log"), Path("/data/old.log" if VERSION == 1 else "/data/new.log")
+CLOSED_FILE = Path("/data/closed")
 
 changed = threading.Condition()
 pending, included, peers = set(), set(), {}
@@ -53,6 +56,8 @@ def open_store():
         old = read(OLD_FILE)[1:] if OLD_FILE.exists() else []
         if old and (BUG == "format" or len(old) < HALT_HEIGHT):
             sys.exit(f"fatal: cannot migrate the data at height {len(old)}")
+        if old and BUG == "unclean" and not CLOSED_FILE.exists():
+            sys.exit("fatal: the old store was not closed")
         target = FILE if BUG == "migration" else Path("/data/migration.tmp")
         write(target, "wb", [{"migrated": len(old), "since": time.time() if old else 0}, *old])
         target.rename(FILE)
@@ -61,6 +66,11 @@ def open_store():
     if len(others) < first["migrated"]:
         sys.exit(f"fatal: the store has {len(others)} of {first['migrated']} blocks")
     return first, others
+
+
+def close_store(*_):
+    CLOSED_FILE.touch()
+    os._exit(0)
 
 
 def stop_at_halt_height():
@@ -151,6 +161,8 @@ class Handler(BaseHTTPRequestHandler):
 
 
 header, records = open_store()
+if BUG == "unclean":
+    signal.signal(signal.SIGTERM, close_store)
 included.update(transaction for record in records for transaction in record["block"]["txs"])
 ThreadingHTTPServer.request_queue_size = 128
 threading.Thread(target=ThreadingHTTPServer(("", 8080), Handler).serve_forever).start()

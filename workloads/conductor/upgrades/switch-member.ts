@@ -1,10 +1,12 @@
 import { messageOf } from "../../../schema/errors.ts";
 import { exemptPods, versionName } from "../../../schema/run/spec.ts";
 import { addObservation } from "../faults/context.ts";
+import { crashTimeoutMs } from "../faults/kill.ts";
+import { crashCommand, formatExecResult } from "../faults/signal-scripts.ts";
 import type { Pod } from "../pod.ts";
 import type { ActiveUpgrade, UpgradedMember, VersionContext } from "./context.ts";
 import type { PodVersion } from "./pod-template.ts";
-import { findStartFailure } from "./program-stops.ts";
+import { findStartFailure, upgradedContainer } from "./program-stops.ts";
 import { done, retry } from "./retry.ts";
 
 const nextVersionOf = ({ versions, planned }: ActiveUpgrade, pod: string): PodVersion => ({
@@ -99,11 +101,33 @@ async function replacePod(upgrade: ActiveUpgrade, member: UpgradedMember): Promi
     const findPod = async () => (await kubernetes.pod(spec.pods.namespace, member.pod)) ?? "it has no pod";
     await noteOldPod(await retry(`${member.pod} could not be replaced`, over, findPod));
   }
-  const { uid } = await versions.replace(member.pod, nextVersionOf(upgrade, member.pod), over, noteOldPod);
+  const { uid } = await versions.replace(member.pod, nextVersionOf(upgrade, member.pod), over, async (old) => {
+    await noteOldPod(old);
+    if (upgrade.planned.kills) await prepareKill(upgrade, old);
+  });
   const height = upgrade.heightOf?.(member.pod);
   if (height !== undefined) member.switchHeight = height;
   member.replacementUid = uid;
   await Promise.all([upgrade.crash?.(member), save(evidence)]);
+}
+
+/**
+ * Stops the processes of the old version, so that they are killed when their pod is deleted. A program that has exited
+ * by itself needs no kill.
+ *
+ * @throws Error if the processes could not be stopped
+ */
+async function prepareKill(upgrade: ActiveUpgrade, pod: Pod): Promise<void> {
+  const { spec, kubernetes, planned, evidence } = upgrade;
+  if (!upgradedContainer(planned, pod)?.isRunning) return;
+  const stopped = Promise.withResolvers<undefined>();
+  const options = { onOutput: () => stopped.resolve(undefined), limitMs: crashTimeoutMs(planned.pods.length) };
+  const failed = await Promise.race([
+    stopped.promise,
+    kubernetes.exec(spec.pods.namespace, pod.name, crashCommand, options),
+  ]);
+  if (failed !== undefined) throw new Error(`the old version could not be killed: ${formatExecResult(failed)}`);
+  addObservation(evidence, upgrade, `the old version of ${pod.name} is being killed`);
 }
 
 /** Waits until a member is ready. Returns the reason if it cannot start. */

@@ -36,6 +36,16 @@ test("each member switches at its own height, and a late one after its delay", a
   expect(late?.goneAtMs).toBeGreaterThan((late?.dueAtMs ?? Infinity) + 290);
 });
 
+test.each([
+  [{ kills: true }, 137],
+  [{}, 143],
+] as const)("with %j, the old version exits with code %i", async (fields, code) => {
+  const { cluster, ended, growTo } = await startUpgrade({ switch: "height", pods: ["kv-0"], ...fields });
+  await growTo(21);
+  expect((await ended).applied).toBe(true);
+  expect(cluster.exitCode).toBe(code);
+});
+
 test("a member that is ready but halted at the height has not passed it", async () => {
   const { ended, growTo, expectSwitched, endRun } = await startUpgrade({ switch: "height", pods: ["kv-0"] });
   await growTo(20);
