@@ -310,23 +310,24 @@ export const suites = {
   },
   /** Several networks at once: a card that is killed and resumed, `gc`, and a CI job. */
   parallel: { level: "all", include: e2e("parallel"), setup: ["cluster"], covers: ["cli/slots", "cli/studies"] },
-  /** The `evm` preset on geth: nonces under faults, and a member that serves wrong state. */
+  /** Saving a network and starting from the file, also with interruptions. */
   saved: {
     level: "all",
     include: e2e("saved-networks", "saved-interruptions"),
     setup: ["cluster"],
     covers: ["schema/saved", "stacks/restore", "cli/save", "checkers/saved-data", "workloads/conductor/save"],
   },
+  /** The `evm` preset on geth: nonces under faults, and a member that serves wrong state. */
   evm: {
     level: "all",
     include: e2e("evm"),
     setup: ["cluster"],
     covers: ["presets/evm", "checkers/state", "components/custom/preset-accounts.ts", "examples/{,setup/}geth-*"],
   },
-  /** The `cosmos` preset on three releases of wasmd, which take half an hour to build. */
+  /** The `cosmos` preset on four releases of wasmd, which take half an hour to build. */
   cosmos: {
     level: "all",
-    include: e2e("cosmos"),
+    include: e2e("cosmos", "cosmos-settings"),
     setup: ["cluster"],
     covers: ["presets/cosmos", "examples/{,setup/}cosmos*"],
   },

@@ -28,19 +28,19 @@ export class Account {
   height = 0;
   readonly #wallet: DirectSecp256k1Wallet;
 
-  private constructor(wallet: DirectSecp256k1Wallet, address: string, publicKey: Uint8Array) {
-    const { prefix, data } = fromBech32(address, address.length);
+  private constructor(wallet: DirectSecp256k1Wallet, address: string, publicKey: Uint8Array, validatorPrefix: string) {
+    const { data } = fromBech32(address, address.length);
     this.#wallet = wallet;
     this.address = address;
-    this.validatorAddress = toBech32(`${prefix}valoper`, data);
+    this.validatorAddress = toBech32(validatorPrefix, data);
     this.publicKey = encodePubkey({ type: "tendermint/PubKeySecp256k1", value: toBase64(publicKey) });
   }
 
-  static async fromKey(privateKey: Uint8Array, prefix: string): Promise<Account> {
+  static async fromKey(privateKey: Uint8Array, prefix: string, validatorPrefix = `${prefix}valoper`): Promise<Account> {
     const wallet = await DirectSecp256k1Wallet.fromKey(privateKey, prefix);
     const [account] = await wallet.getAccounts();
     if (account === undefined) throw new Error("the key has no account");
-    return new Account(wallet, account.address, account.pubkey);
+    return new Account(wallet, account.address, account.pubkey, validatorPrefix);
   }
 
   /** Returns the transaction in Base64, which is how it appears in blocks. */

@@ -8,13 +8,23 @@ import { deadlineIn } from "../../workloads/core/deadline.ts";
 import type { PresetApi } from "../../workloads/core/preset-driver.ts";
 import { Account } from "./account.ts";
 import { BlockFeed } from "./block-feed.ts";
+import { Costs } from "./costs.ts";
 import { CosmosNode } from "./node.ts";
 import { Nodes } from "./nodes.ts";
-import { cosmosSettingsSchema, operatorAccount } from "./preset.ts";
-import type { Chain } from "./sender.ts";
+import { type CosmosSettings, cosmosSettingsSchema, operatorAccount } from "./preset.ts";
 
 /** The time in which a node must have a block. A new chain may still be connecting its validators. */
 export const startLimitMs = 40_000;
+/** The time limit for a query before the load. */
+export const readLimitMs = 10_000;
+
+/** A chain, as its clients see it. */
+export interface Chain extends CosmosSettings {
+  readonly chainId: string;
+  readonly nodes: Nodes;
+  readonly feed: BlockFeed;
+  readonly costs: Costs;
+}
 
 /** Connects to the nodes, and follows their blocks until the signal aborts. */
 export async function openChain(api: PresetApi, endpoints: readonly Endpoint[], over: AbortSignal): Promise<Chain> {
@@ -22,13 +32,22 @@ export async function openChain(api: PresetApi, endpoints: readonly Endpoint[], 
   const readStatus = async (node: CosmosNode) => {
     const status = await node.status();
     if (status.height === 0 || status.isCatchingUp) throw new Error("it has no block yet, or is catching up");
-    return status;
+    return { ...status, blockGas: await node.blockGas() };
   };
-  const { chainId, height } = await nodes.read(deadlineIn(startLimitMs, over), readStatus).catch((error: unknown) => {
-    const fix = "Check the members' logs, network.chain.port and network.chain.path";
-    throw new Error(`no pod serves a running chain through CometBFT's RPC API; ${messageOf(error)}. ${fix}.`);
-  });
-  return { ...cosmosSettingsSchema.parse(api.settings), chainId, nodes, feed: new BlockFeed(nodes, height, over) };
+  const { chainId, height, blockGas } = await nodes
+    .read(deadlineIn(startLimitMs, over), readStatus)
+    .catch((error: unknown) => {
+      const fix = "Check the members' logs, network.chain.port and network.chain.path";
+      throw new Error(`no pod serves a running chain through CometBFT's RPC API; ${messageOf(error)}. ${fix}.`);
+    });
+  const settings = cosmosSettingsSchema.parse(api.settings);
+  return {
+    ...settings,
+    chainId,
+    nodes,
+    costs: new Costs(settings, blockGas),
+    feed: new BlockFeed(nodes, height, over),
+  };
 }
 
 /** The account that operates the validator of a member. */
@@ -38,7 +57,7 @@ export interface Operator {
 }
 
 export async function readOperators(
-  { prefix }: Chain,
+  { prefix, validatorPrefix }: { readonly prefix: string; readonly validatorPrefix?: string | undefined },
   endpoints: readonly Endpoint[],
   credentials: string | undefined,
 ): Promise<Operator[]> {
@@ -46,7 +65,11 @@ export async function readOperators(
   const members = withoutGroupPods(endpoints).filter((pod) => !isTwinCopy(pod));
   return await Promise.all(
     members.map(async (member) => {
-      const account = await Account.fromKey(accountKey(accountsKey, operatorAccount(member.ordinal)), prefix);
+      const account = await Account.fromKey(
+        accountKey(accountsKey, operatorAccount(member.ordinal)),
+        prefix,
+        validatorPrefix,
+      );
       return { member, account };
     }),
   );

@@ -1,9 +1,9 @@
 import type { Any } from "cosmjs-types/google/protobuf/any";
 import type { Random } from "../../workloads/core/random.ts";
 import type { Account } from "./account.ts";
+import type { Chain } from "./chain.ts";
 import { coin, send } from "./messages.ts";
 import type { Queries } from "./queries.ts";
-import type { Chain } from "./sender.ts";
 
 /** The inputs from which an operation generates its transaction. */
 export interface Draw {

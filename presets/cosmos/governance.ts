@@ -8,12 +8,12 @@ import { type Deadline, deadlineIn } from "../../workloads/core/deadline.ts";
 import type { PresetApi } from "../../workloads/core/preset-driver.ts";
 import type { UpgradeProposal } from "../../workloads/core/whole-answers.ts";
 import type { Account } from "./account.ts";
-import { openChain, operatorsFix, readOperators } from "./chain.ts";
+import { type Chain, openChain, operatorsFix, readOperators } from "./chain.ts";
 import { moduleAddress, pack } from "./messages.ts";
 import type { ExecutedTransaction } from "./node.ts";
 import { sleep } from "./nodes.ts";
 import { queriesOf } from "./queries.ts";
-import { type Chain, submit } from "./sender.ts";
+import { submit } from "./sender.ts";
 
 const pollMs = 500;
 /** A plan must not have a time. Go's zero time is in the year 1, whereas an empty timestamp would mean 1970. */

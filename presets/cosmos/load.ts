@@ -1,3 +1,4 @@
+import { fromBech32 } from "@cosmjs/encoding";
 import { messageOf } from "../../schema/errors.ts";
 import { isExempt } from "../../schema/network/validators.ts";
 import type { OperationContext, Outcome } from "../../workloads/core/connector.ts";
@@ -7,19 +8,18 @@ import type { PresetLoad } from "../../workloads/core/preset-driver.ts";
 import { type Random, seededRandom } from "../../workloads/core/random.ts";
 import { Account } from "./account.ts";
 import { AccountPool } from "./account-pool.ts";
-import { type Operator, openChain, operatorsFix, readOperators, startLimitMs } from "./chain.ts";
+import { type Chain, openChain, operatorsFix, readLimitMs, readOperators, startLimitMs } from "./chain.ts";
 import { type Draw, smallSend } from "./draw.ts";
-import { requireFunds, requireStaking } from "./preflight.ts";
+import { gasPerAccount, requireBalance, requireFeeFunds } from "./funds.ts";
 import { queriesOf, readValidators } from "./queries.ts";
-import { type Chain, type Content, submit } from "./sender.ts";
+import { type Content, submit } from "./sender.ts";
 import { drawStakeMessage, readPosition } from "./staking.ts";
 import { cosmosStateRules } from "./state-rules.ts";
+import { findRejectedForms, requireBlockResults, trySend, tryStake } from "./trials.ts";
 import { keepUnjailed } from "./unjail.ts";
-import { drawUnusual } from "./unusual.ts";
+import { drawUnusual, unusualForms } from "./unusual.ts";
 
-const outOfGasCode = 11;
-
-const generators: Readonly<Record<string, (draw: Draw) => Promise<Content>>> = {
+const generators: Readonly<Record<string, (draw: Draw, forms: readonly string[]) => Promise<Content>>> = {
   send: async (draw) => ({ messages: [smallSend(draw)] }),
   stake: async (draw) => ({
     messages: [drawStakeMessage(await draw.read((queries) => readPosition(queries, draw)), draw)],
@@ -32,13 +32,11 @@ export async function connectCosmos(load: PresetLoad): Promise<LedgerConnector> 
   const closed = new AbortController();
   try {
     const chain = await openChain(load, load.endpoints, closed.signal);
-    const keys = await load.readAccounts();
-    const accountsOf = (some: readonly Uint8Array[]) =>
-      Promise.all(some.map((key) => Account.fromKey(key, chain.prefix)));
-    const all = await accountsOf(keys.all);
-    const own = await accountsOf(keys.own);
-    await requireFunds(chain, own[0] as Account);
-    const operators = await withValidators(chain, await readOperators(chain, load.spec.endpoints, load.credentials));
+    await requireBlockResults(chain);
+    const { all, own, operators } = await openAccounts(chain, load);
+    const first = own[0] as Account;
+    await requireBalance(chain, first, "sendDenom");
+    if (load.operations.some((name) => name !== "send")) await requireBalance(chain, first, "denom");
     if (operators.length === 0 && load.operations.includes("stake"))
       throw new Error(
         `the operation stake needs the members' validators, and the chain has none of them. ${operatorsFix}.`,
@@ -59,10 +57,19 @@ export async function connectCosmos(load: PresetLoad): Promise<LedgerConnector> 
       read: (request) =>
         chain.nodes.read(deadline, (node) => request(queriesOf(node, Math.max(account.height, chain.feed.height - 1)))),
     });
-    if (load.worker === 0 && load.operations.includes("stake")) {
+    const runTrial = <Result>(trial: (draw: Draw, deadline: Deadline) => Promise<Result>): Promise<Result> => {
       const deadline = deadlineIn(startLimitMs);
-      await requireStaking(drawFor(own[0] as Account, seededRandom(load.spec.seed), deadline), deadline);
-    }
+      return trial(drawFor(first, seededRandom(load.spec.seed, chain.feed.height), deadline), deadline);
+    };
+    await runTrial(trySend);
+    if (load.operations.includes("stake")) await runTrial(tryStake);
+    const rejected = load.operations.includes("unusual")
+      ? await runTrial(findRejectedForms)
+      : new Map<string, string>();
+    const forms = unusualForms.filter((form) => !rejected.has(form));
+    await requireFeeFunds(chain, first, gasPerAccount(chain, load.spec, load.operations, all.length));
+    await Promise.all(operators.map(({ account }) => requireFeeFunds(chain, account)));
+
     const operationOf = (name: string) => async (context: OperationContext) => {
       const account = await pool.take(context.remainingMs(), context.account);
       if (account === undefined)
@@ -71,7 +78,7 @@ export async function connectCosmos(load: PresetLoad): Promise<LedgerConnector> 
           "no_account",
           "all accounts were waiting for earlier transactions; see network.chain.accounts",
         );
-      return await perform(name, drawFor(account, context.random, context), context).finally(() =>
+      return await perform(name, drawFor(account, context.random, context), forms, context).finally(() =>
         pool.release(account),
       );
     };
@@ -81,6 +88,7 @@ export async function connectCosmos(load: PresetLoad): Promise<LedgerConnector> 
         load.operations.map((name) => [name, { method: "POST", path: "/broadcast_tx_sync" }]),
       ),
       stateRules: cosmosStateRules(load.call, all, chain.sendDenom),
+      chainTraits: { rejectedForms: [...rejected].map(([form, error]) => `${form} (${error})`) },
       close: async () => closed.abort(),
     };
   } catch (error) {
@@ -97,23 +105,33 @@ const unsent = ({ endpoint = -1 }: OperationContext, code: string, message: stri
   attempts: 0,
 });
 
-async function perform(name: string, draw: Draw, context: OperationContext): Promise<Outcome> {
+async function perform(
+  name: string,
+  draw: Draw,
+  forms: readonly string[],
+  context: OperationContext,
+): Promise<Outcome> {
   const { chain, account } = draw;
-  const content = await generators[name]?.(draw).catch(messageOf);
+  const content = await generators[name]?.(draw, forms).catch(messageOf);
   if (typeof content !== "object") return unsent(context, "unavailable", `no transaction could be built: ${content}`);
-  let { outcome, executed, rejection } = await submit(chain, account, content, context);
+  const { outcome, executed } = await submit(chain, account, { ...content, operation: name }, context);
   if (name !== "unusual") return outcome;
-  // A transaction with too little gas must still have enough to get into a block.
-  for (let { gas } = content; gas !== undefined && rejection?.code === outOfGasCode; ) {
-    gas = Math.ceil(1.1 * gas);
-    ({ outcome, executed, rejection } = await submit(chain, account, { ...content, gas }, context));
-  }
   const { code: _, message: __, ...included } = outcome;
   return executed === undefined ? outcome : { ...included, ok: true };
 }
 
-/** Returns the operators whose validators exist. A member can also be a full node. */
-async function withValidators({ nodes }: Chain, operators: readonly Operator[]): Promise<Operator[]> {
-  const validators = await nodes.read(deadlineIn(startLimitMs / 4), (node) => readValidators(queriesOf(node)));
-  return operators.filter(({ account }) => validators.some((one) => one.operatorAddress === account.validatorAddress));
+/** Returns the accounts of the load, and the operators whose validators exist. A member can also be a full node. */
+async function openAccounts({ nodes, prefix }: Chain, load: PresetLoad) {
+  const validators = await nodes.read(deadlineIn(readLimitMs), (node) => readValidators(queriesOf(node)));
+  const addresses = validators.map(({ operatorAddress }) => operatorAddress);
+  const validatorPrefix = addresses[0] && fromBech32(addresses[0], addresses[0].length).prefix;
+  const accountsOf = (some: readonly Uint8Array[]) =>
+    Promise.all(some.map((key) => Account.fromKey(key, prefix, validatorPrefix)));
+  const keys = await load.readAccounts();
+  const operators = await readOperators({ prefix, validatorPrefix }, load.spec.endpoints, load.credentials);
+  return {
+    all: await accountsOf(keys.all),
+    own: await accountsOf(keys.own),
+    operators: operators.filter(({ account }) => addresses.includes(account.validatorAddress)),
+  };
 }

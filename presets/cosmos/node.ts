@@ -14,7 +14,7 @@ const listOf = <Item extends z.ZodType>(item: Item) =>
     .nullish()
     .transform((items) => items ?? []);
 
-const resultFields = { code: z.int().default(0), log: optionalText };
+const resultFields = { code: z.int().default(0), codespace: optionalText, log: optionalText };
 
 const schemas = {
   status: z.object({
@@ -29,6 +29,7 @@ const schemas = {
   }),
   broadcast_tx_sync: z.object(resultFields),
   abci_query: z.object({ response: z.object({ ...resultFields, value: optionalText }) }),
+  consensus_params: z.object({ consensus_params: z.object({ block: z.object({ max_gas: z.coerce.number() }) }) }),
   validators: z.object({
     total: integer,
     validators: z.array(z.object({ address: z.string(), voting_power: integer })),
@@ -36,6 +37,11 @@ const schemas = {
 };
 
 export type CheckResult = z.output<typeof schemas.broadcast_tx_sync>;
+/** If `isKnown` is set, the node has seen the transaction before, and has not checked it again. */
+export type BroadcastResult = CheckResult & { readonly isKnown?: true };
+
+/** Each implementation of the mempool has its own words for this. */
+const knownTransaction = /\btx (is )?already (exists|seen|in|known|received)\b/i;
 
 /** A transaction in a block, with the result of its execution. */
 export type ExecutedTransaction = z.output<typeof schemas.block_results>["txs_results"][number] & {
@@ -74,15 +80,32 @@ export class CosmosNode {
     return results.map((result, place) => ({ ...result, transaction: txs[place] ?? "", height }));
   }
 
-  /** Returns the result of `CheckTx`, which is a success if the node already has the transaction. */
-  async broadcast(transaction: string): Promise<CheckResult> {
+  /** Returns the gas limit of a block. It is infinite if there is none, or if a gateway does not offer the method. */
+  async blockGas(): Promise<number> {
     try {
-      return await this.#request("broadcast_tx_sync", { tx: transaction });
+      const limit = (await this.#request("consensus_params", {})).consensus_params.block.max_gas;
+      return limit > 0 ? limit : Infinity;
     } catch (error) {
-      if (!(error instanceof RpcError)) throw error;
-      if (String(error.data).includes("already exists in cache")) return { code: 0, log: "" };
-      throw new RpcError(error.code, `${error.message}: ${error.data}`);
+      if (error instanceof RpcError && error.isUnsupported) return Infinity;
+      throw error;
     }
+  }
+
+  /** Returns the result of `CheckTx`. */
+  async broadcast(transaction: string): Promise<BroadcastResult> {
+    try {
+      const result = await this.#request("broadcast_tx_sync", { tx: transaction });
+      if (!knownTransaction.test(result.log)) return result;
+    } catch (error) {
+      if (!(error instanceof RpcError && knownTransaction.test(error.message))) throw error;
+    }
+    return { code: 0, codespace: "", log: "", isKnown: true };
+  }
+
+  /** Executes a transaction without keeping its effects. Unlike the gRPC method, this path exists in every configuration. */
+  async simulate(transaction: string): Promise<CheckResult> {
+    const params = { path: "/app/simulate", data: Buffer.from(transaction, "base64").toString("hex") };
+    return (await this.#request("abci_query", params)).response;
   }
 
   /** Returns the voting power of each validator that votes on a block, by its address in hex. */
@@ -109,7 +132,13 @@ export class CosmosNode {
   }
 
   async #request<Method extends keyof typeof schemas>(method: Method, params: object) {
-    const parsed = schemas[method].safeParse(await this.#call(this.endpoint, method, params));
+    const result = await this.#call(this.endpoint, method, params).catch((error: unknown) => {
+      // CometBFT's message is only "Internal error".
+      throw error instanceof RpcError && error.data
+        ? new RpcError(error.code, `${error.message}: ${error.data}`)
+        : error;
+    });
+    const parsed = schemas[method].safeParse(result);
     if (parsed.success) return parsed.data as z.output<(typeof schemas)[Method]>;
     throw new Error(`${method} returned an invalid ${parsed.error.issues[0]?.path.join(".") || "result"}`);
   }

@@ -55,19 +55,21 @@ export class Nodes {
     deadline: Deadline,
     request: (node: CosmosNode) => Promise<Result>,
   ): Promise<Result> {
-    let problem = "there was no time";
+    let problem: string | undefined;
     while (deadline.remainingMs() > 0) {
       for (const node of this.inTurn()) {
         try {
           return await this.ask(node, deadline.remainingMs(), () => request(node));
         } catch (error) {
-          problem = `${node.endpoint.pod}: ${messageOf(error)}`;
+          // The last request is often cut short by the deadline, which says less than an earlier error.
+          if (problem === undefined || deadline.remainingMs() > retryMs)
+            problem = `${node.endpoint.pod}: ${messageOf(error)}`;
         }
         if (deadline.remainingMs() <= 0) break;
       }
       await sleep(Math.max(0, Math.min(retryMs, deadline.remainingMs())));
     }
-    throw new Error(problem);
+    throw new Error(problem ?? "there was no time");
   }
 }
 

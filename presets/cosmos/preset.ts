@@ -7,6 +7,8 @@ const denomSchema = z.string().regex(/^[a-zA-Z][a-zA-Z0-9/:._-]{2,127}$/, {
   error: "a denomination has 3 to 128 letters, digits and / : . _ -, and begins with a letter",
 });
 
+export const maxGasPrice = 1e15;
+
 const fields = {
   prefix: z
     .string()
@@ -15,18 +17,26 @@ const fields = {
     .meta({ description: "For `cosmos`: Bech32 prefix of account addresses. Default: cosmos.", examples: ["wasm"] }),
   denom: denomSchema
     .default("stake")
-    .meta({ description: "For `cosmos`: denomination of stake and fees. Default: stake.", examples: ["uatom"] }),
+    .meta({ description: "For `cosmos`: denomination of stake. Default: stake.", examples: ["uatom"] }),
   sendDenom: denomSchema.default("utest").meta({
     description:
       "For `cosmos`: denomination that the load sends, and whose balances are checked. Nothing else may move it. Default: utest.",
     examples: ["utoken"],
   }),
+  feeDenom: denomSchema.optional().meta({
+    description: "For `cosmos`: denomination of fees. Default: `denom`, unless the chain asks for another one.",
+    examples: ["uphoton"],
+  }),
   gasPrice: z
     .number()
     .min(0)
-    .max(1e15)
+    .max(maxGasPrice)
     .default(0)
-    .meta({ description: "For `cosmos`: fee per unit of gas, in `denom`. Default: 0.", examples: [0.025] }),
+    .meta({
+      description:
+        "For `cosmos`: fixed fee per unit of gas. With the default of 0, the price is raised until the chain accepts it.",
+      examples: [0.025],
+    }),
 };
 
 export const cosmosSettingsSchema = z.object(fields);
@@ -49,12 +59,12 @@ export const cosmos: BuiltInPreset<typeof fields> = {
   readsValidatorSet: true,
   // A log in JSON has a backslash before each quote.
   haltLine: (proposal) => `UPGRADE \\\\?"${proposal.replaceAll(/[^\w -]/g, "\\$&")}\\\\?" NEEDED`,
-  problems: ({ denom, sendDenom }) =>
+  problems: ({ denom, feeDenom, sendDenom }) =>
     collectFindings(
-      denom === sendDenom && {
+      [denom, feeDenom].includes(sendDenom) && {
         path: "network.chain.sendDenom",
-        rule: "it must differ from `denom`, because rewards, fees and slashing change those balances.",
-        fix: { "network.chain.sendDenom": denom === "utest" ? "uload" : "utest" },
+        rule: "it must differ from `denom` and `feeDenom`, because rewards, fees and slashing change those balances.",
+        fix: { "network.chain.sendDenom": [denom, feeDenom].includes("utest") ? "uload" : "utest" },
       },
     ),
 };

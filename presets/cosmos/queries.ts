@@ -1,9 +1,10 @@
+import { BaseAccount } from "cosmjs-types/cosmos/auth/v1beta1/auth";
 import * as auth from "cosmjs-types/cosmos/auth/v1beta1/query";
 import * as bank from "cosmjs-types/cosmos/bank/v1beta1/query";
 import { PageRequest } from "cosmjs-types/cosmos/base/query/v1beta1/pagination";
 import * as gov from "cosmjs-types/cosmos/gov/v1/query";
 import * as staking from "cosmjs-types/cosmos/staking/v1beta1/query";
-import type { CosmosNode } from "./node.ts";
+import { type CosmosNode, QueryError } from "./node.ts";
 
 /** Every list that the preset reads fits on this page. The load adds at most one validator for each of its accounts. */
 export const onePage = PageRequest.fromPartial({ limit: 100_000n });
@@ -23,8 +24,20 @@ export function queriesOf(node: CosmosNode, height = 0) {
 
 export type Queries = ReturnType<typeof queriesOf>;
 
-export async function readAccount({ auth }: Queries, address: string) {
-  const { info } = await auth.AccountInfo({ address });
+/** Before Cosmos SDK 0.47.5, `AccountInfo` fails for an account that has never signed. */
+async function readAccountInfo({ auth }: Queries, address: string): Promise<BaseAccount | undefined> {
+  try {
+    return (await auth.AccountInfo({ address })).info;
+  } catch (error) {
+    if (!(error instanceof QueryError)) throw error;
+    const { account } = await auth.Account({ address });
+    if (account?.typeUrl !== BaseAccount.typeUrl) throw error;
+    return BaseAccount.decode(account.value);
+  }
+}
+
+export async function readAccount(queries: Queries, address: string) {
+  const info = await readAccountInfo(queries, address);
   if (info === undefined) throw new Error(`there is no account ${address}`);
   return { accountNumber: info.accountNumber, sequence: Number(info.sequence) };
 }

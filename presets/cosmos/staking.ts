@@ -4,7 +4,7 @@ import { BondStatus, type Validator } from "cosmjs-types/cosmos/staking/v1beta1/
 import type { Any } from "cosmjs-types/google/protobuf/any";
 import { type Draw, pick } from "./draw.ts";
 import { coin, delegate, pack, redelegate, undelegate } from "./messages.ts";
-import { onePage, type Queries, readDelegations, readValidators } from "./queries.ts";
+import { onePage, type Queries, readBalance, readDelegations, readValidators } from "./queries.ts";
 
 /** All accounts together hold at most one in this many of a validator's tokens, so the genesis decides its weight. */
 const stakeLimitDivisor = 10n;
@@ -16,16 +16,19 @@ export interface Position {
   /** The members' validators, heaviest first. */
   readonly validators: readonly Validator[];
   readonly delegations: ReadonlyMap<string, bigint>;
+  /** The tokens that the account has not delegated. */
+  readonly balance: bigint;
   canUndelegate(from: string): boolean;
   canRedelegate(from: string, to: string): boolean;
 }
 
-export async function readPosition(queries: Queries, { account, validators: members }: Draw): Promise<Position> {
+export async function readPosition(queries: Queries, { account, chain, validators: members }: Draw): Promise<Position> {
   const { staking } = queries;
   const delegatorAddr = account.address;
-  const [all, delegations, { params }, { unbondingResponses }, { redelegationResponses }] = await Promise.all([
+  const [all, delegations, balance, { params }, { unbondingResponses }, { redelegationResponses }] = await Promise.all([
     readValidators(queries),
     readDelegations(queries, delegatorAddr),
+    readBalance(queries, delegatorAddr, chain.denom),
     staking.Params(),
     staking.DelegatorUnbondingDelegations({ delegatorAddr, pagination: onePage }),
     staking.Redelegations({ delegatorAddr, srcValidatorAddr: "", dstValidatorAddr: "", pagination: onePage }),
@@ -36,6 +39,7 @@ export async function readPosition(queries: Queries, { account, validators: memb
       .filter(({ operatorAddress }) => members.includes(operatorAddress))
       .sort((one, other) => Number(BigInt(other.tokens) - BigInt(one.tokens))),
     delegations,
+    balance,
     canUndelegate: (from) => !unbondingResponses.some((one) => one.validatorAddress === from && isFull(one)),
     // Stake that was redelegated cannot move on until the unbonding time has passed.
     canRedelegate: (from, to) =>
@@ -47,12 +51,16 @@ export async function readPosition(queries: Queries, { account, validators: memb
   };
 }
 
-/** Returns the amount that the account may still add to a validator. */
-export const headroomAt = (
-  { tokens, operatorAddress }: Validator,
-  { delegations }: Position,
-  { addresses }: Draw,
-): bigint => BigInt(tokens) / stakeLimitDivisor / BigInt(addresses.length) - (delegations.get(operatorAddress) ?? 0n);
+/** Returns the amount that the account may still add to a validator. Half of the account's tokens are kept for fees. */
+export function headroomAt({ tokens, operatorAddress }: Validator, position: Position, { addresses }: Draw): bigint {
+  const { validators, delegations, balance } = position;
+  const owned = [...delegations.values()].reduce((sum, amount) => sum + amount, balance);
+  const validatorLimit = BigInt(tokens) / stakeLimitDivisor / BigInt(addresses.length);
+  const accountLimit = owned / 2n / BigInt(validators.length);
+  return smaller(smaller(validatorLimit, accountLimit) - (delegations.get(operatorAddress) ?? 0n), balance / 2n);
+}
+
+const smaller = (one: bigint, other: bigint): bigint => (one < other ? one : other);
 
 /** Half of the messages move stake from the lightest seat to the heaviest candidate without one, so that the two swap. */
 export function drawStakeMessage(position: Position, draw: Draw): Any {
@@ -79,9 +87,12 @@ export function drawStakeMessage(position: Position, draw: Draw): Any {
   if (to !== undefined) messages.push(delegate(account, to, upTo(room)));
   if (from !== undefined && position.canUndelegate(from)) messages.push(undelegate(account, from, upTo(movable)));
   if (from !== undefined && to !== undefined && position.canRedelegate(from, to))
-    messages.push(redelegate(account, from, to, upTo(movable < room ? movable : room)));
+    messages.push(redelegate(account, from, to, upTo(smaller(movable, room))));
   const message = pick(messages, random);
   if (message !== undefined) return message;
-  if (from === undefined) throw new Error("the validators have too little stake to give each account a share");
+  if (from === undefined)
+    throw new Error(
+      "the validators have too little stake to give each account a share. Raise their stake in the genesis, or lower network.chain.accounts.",
+    );
   return pack(MsgWithdrawDelegatorReward, { delegatorAddress: account.address, validatorAddress: from });
 }

@@ -1,12 +1,12 @@
 import { MsgMultiSend, MsgSend } from "cosmjs-types/cosmos/bank/v1beta1/tx";
 import type { Coin } from "cosmjs-types/cosmos/base/v1beta1/coin";
-import { Tx } from "cosmjs-types/cosmos/tx/v1beta1/tx";
 import type { Any } from "cosmjs-types/google/protobuf/any";
 import type { BlockEffects, BuiltInStateRules, StateChange } from "../../workloads/core/state-rules.ts";
 import type { MemberCall } from "../../workloads/core/whole-answers.ts";
 import type { Account } from "./account.ts";
 import { CosmosNode, type ExecutedTransaction, hasUsedSequence } from "./node.ts";
 import { queriesOf, readAccount, readBalance } from "./queries.ts";
+import { decodeTransaction } from "./transactions.ts";
 
 /** Returns the rules for the accounts' sequences, and for the balances and the supply of a denomination that only sends move. */
 export function cosmosStateRules(call: MemberCall, accounts: readonly Account[], denom: string): BuiltInStateRules {
@@ -40,7 +40,7 @@ function effectsOf(
   const changes: StateChange[] = [];
   let succeeded = 0;
   for (const executed of all.filter(hasUsedSequence)) {
-    const { authInfo, body } = decode(executed);
+    const { authInfo, body } = decodeTransaction(executed.transaction);
     const signers = authInfo?.signerInfos.flatMap(({ publicKey }) => addresses.get(keyText(publicKey)) ?? []) ?? [];
     changes.push(...signers.map((account) => ({ field: "sequence", account, amount: 1n })));
     if (executed.code !== 0) continue;
@@ -48,15 +48,6 @@ function effectsOf(
     if (signers.length > 0) succeeded += 1;
   }
   return { changes, succeeded, gasUsed: all.reduce((sum, { gas_used }) => sum + gas_used, 0) };
-}
-
-/** Some applications put other data among the transactions, such as vote extensions. */
-function decode({ transaction }: ExecutedTransaction): Partial<Tx> {
-  try {
-    return Tx.decode(Buffer.from(transaction, "base64"));
-  } catch {
-    return {};
-  }
 }
 
 function transfersIn({ typeUrl, value }: Any, denom: string): StateChange[] {

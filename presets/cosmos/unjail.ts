@@ -5,11 +5,11 @@ import { messageOf } from "../../schema/errors.ts";
 import { isExempt } from "../../schema/network/validators.ts";
 import { deadlineIn } from "../../workloads/core/deadline.ts";
 import type { MemberCall } from "../../workloads/core/whole-answers.ts";
-import type { Operator } from "./chain.ts";
+import type { Chain, Operator } from "./chain.ts";
 import { pack } from "./messages.ts";
 import { CosmosNode } from "./node.ts";
 import { queriesOf } from "./queries.ts";
-import { type Chain, submit } from "./sender.ts";
+import { submit } from "./sender.ts";
 
 const intervalMs = 2_000;
 const sendLimitMs = 20_000;

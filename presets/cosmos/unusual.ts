@@ -17,8 +17,10 @@ const maxMessages = 100;
 const maxAmount = 2n ** 256n - 1n;
 /** A validator needs a million tokens for one unit of voting power, so these candidates never get a seat. */
 const maxCandidateStake = 1_000;
-/** A send needs 50,000 to 100,000 gas, and about half of that to pass `CheckTx`. */
-const scarceGas = { min: 30_000, range: 70_000 };
+/** A send needs about half of its gas to pass `CheckTx`. */
+const minScarceShare = 0.3;
+/** A single transaction takes at most this share of a block's gas, so that it does not displace the other operations. */
+const maxBlockShare = 0.5;
 
 type Form = (draw: Draw) => Content | Promise<Content>;
 
@@ -77,34 +79,43 @@ async function lastShare(draw: Draw): Promise<Content> {
   if (held !== undefined) return { messages: [leave(draw, account.validatorAddress, held)] };
   const stake = BigInt(1 + random.below(maxCandidateStake));
   const removal = random.next() < 0.5 ? [leave(draw, account.validatorAddress, stake)] : [];
-  return { messages: [createCandidate(draw, stake), ...removal], gas: 1_000_000 };
+  return { messages: [await createCandidate(draw, stake), ...removal] };
 }
 
-function createCandidate(draw: Draw, stake: bigint): Any {
+async function createCandidate(draw: Draw, stake: bigint): Promise<Any> {
   const { account, chain } = draw;
-  const percent = (value: bigint) => String(value * 10n ** 16n);
+  const { params } = await draw.read(({ staking }) => staking.Params());
+  // Rates have 18 decimals. Some chains enforce a minimum without stating it in the parameters, so 10 % replaces zero.
+  const rate = String(BigInt(params.minCommissionRate) || 10n ** 17n);
   return pack(MsgCreateValidator, {
     description: Description.fromPartial({ moniker: "candidate" }),
-    commission: { rate: percent(10n), maxRate: percent(100n), maxChangeRate: percent(1n) },
+    commission: { rate, maxRate: rate, maxChangeRate: "0" },
     minSelfDelegation: "1",
-    delegatorAddress: "",
+    delegatorAddress: account.address,
     validatorAddress: account.validatorAddress,
     pubkey: pack(PubKey, { key: publicKeyOf(privateKeyOf(randomBytes(draw, 32), "ed25519")) }),
     value: coin(stake, chain.denom),
   });
 }
 
+function tooLittleGas(draw: Draw): Content {
+  const share = minScarceShare + (1 - minScarceShare) * draw.random.next();
+  return { messages: [smallSend(draw)], scarceGas: Math.ceil(share * draw.chain.costs.gasFor("send")) };
+}
+
+function manyMessages(draw: Draw): Content {
+  const { costs } = draw.chain;
+  const fitting = Math.floor((maxBlockShare * costs.blockGas) / costs.gasFor("send"));
+  const limit = Math.max(2, Math.min(maxMessages, fitting));
+  return { messages: Array.from({ length: 2 + draw.random.below(limit - 1) }, () => smallSend(draw)) };
+}
+
 const forms: Readonly<Record<string, Form>> = {
   "entire balance": entireBalance,
   "entire delegation": entireDelegation,
   "last share": lastShare,
-  "too little gas": (draw) => ({
-    messages: [smallSend(draw)],
-    gas: scarceGas.min + draw.random.below(scarceGas.range),
-  }),
-  "many messages": (draw) => ({
-    messages: Array.from({ length: 2 + draw.random.below(maxMessages - 1) }, () => smallSend(draw)),
-  }),
+  "too little gas": tooLittleGas,
+  "many messages": manyMessages,
   "failing last message": (draw) => ({
     messages: [smallSend(draw), send(draw.account, drawRecipient(draw), coin(maxAmount, draw.chain.sendDenom))],
   }),
@@ -115,8 +126,18 @@ const forms: Readonly<Record<string, Form>> = {
   },
 };
 
-/** Returns a transaction of a random form. Its memo names the form. */
-export async function drawUnusual(draw: Draw): Promise<Content> {
-  const [memo, form] = pick(Object.entries(forms), draw.random) as [string, Form];
-  return { ...(await form(draw)), memo };
+export const unusualForms: readonly string[] = Object.keys(forms);
+
+/** Returns a transaction of one of the given forms. Its memo names the form. */
+export async function drawUnusual(draw: Draw, names: readonly string[]): Promise<Content> {
+  const memo = pick(names, draw.random) as string;
+  return { ...(await (forms[memo] as Form)(draw)), memo };
+}
+
+/** Returns a transaction that shows if a chain accepts a form. `last share` tests nothing unless its candidate is created. */
+export async function trialOfForm(name: string, draw: Draw): Promise<{ content: Content; mustSucceed: boolean }> {
+  const content = await drawUnusual(draw, [name]);
+  const creation = content.messages.filter(({ typeUrl }) => typeUrl === MsgCreateValidator.typeUrl);
+  if (creation.length === 0) return { content, mustSucceed: false };
+  return { content: { ...content, messages: creation }, mustSucceed: true };
 }

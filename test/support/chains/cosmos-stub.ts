@@ -13,16 +13,42 @@ interface StubNode {
   /** The node has committed no block since its start. */
   hasRestarted?: boolean;
   mempool: string[];
+  /** The rejected transactions, if the node has `keep-invalid-txs-in-cache`. */
+  invalid?: Set<string>;
 }
 
-const sequenceOf = (transaction: string): number =>
-  Number(Tx.decode(Buffer.from(transaction, "base64")).authInfo?.signerInfos[0]?.sequence);
+export interface StubError {
+  readonly code: number;
+  readonly codespace?: string;
+  readonly log: string;
+}
+
+export const decode = (transaction: string): Tx => Tx.decode(Buffer.from(transaction, "base64"));
+export const gasLimitOf = ({ authInfo }: Tx): number => Number(authInfo?.fee?.gasLimit);
+
+const sequenceOf = (transaction: string): number => Number(decode(transaction).authInfo?.signerInfos[0]?.sequence);
 
 /** CometBFT's RPC API for a chain with one account. Its nodes do not gossip, and it makes a block only on request. */
 export class CosmosStub {
   readonly endpoints: Endpoint[];
   readonly nodes: StubNode[];
   readonly blocks: { readonly transaction: string; readonly code: number; readonly events: unknown[] }[][] = [[]];
+  /** The application's query methods, by the end of their path. One that throws makes the application answer with an error. */
+  readonly queries: Record<string, (request: Uint8Array, sequence: bigint) => { finish(): Uint8Array }> = {
+    AccountInfo: (_, sequence) =>
+      QueryAccountInfoResponse.encode(QueryAccountInfoResponse.fromPartial({ info: { accountNumber: 7n, sequence } })),
+  };
+  /** The errors of RPC methods that do not work. */
+  readonly errors: Record<string, string> = {};
+  /** The voting powers by address. */
+  seats: Record<string, number> = {};
+  maxGas = -1;
+  gasPerMessage = 10;
+  knownText = "tx already exists in cache";
+  /** The checks that keep a transaction out of the mempool. */
+  admit: (transaction: Tx) => StubError | undefined = () => undefined;
+  /** The error of a simulated transaction that was admitted. */
+  simulate: (transaction: Tx) => StubError | undefined = () => undefined;
 
   constructor(size: number) {
     this.endpoints = Array.from({ length: size }, (_, ordinal) => ({
@@ -39,7 +65,11 @@ export class CosmosStub {
     const block: (typeof this.blocks)[number] = [];
     for (const transaction of this.nodes.flatMap(({ mempool }) => mempool.splice(0)))
       if (sequenceOf(transaction) === this.blocks.flat().length + block.length)
-        block.push({ transaction, code, events: [{}] });
+        block.push({
+          transaction,
+          code: this.#gasOf(transaction) > gasLimitOf(decode(transaction)) ? 11 : code,
+          events: [{}],
+        });
     this.blocks.push(block);
   }
 
@@ -51,26 +81,73 @@ export class CosmosStub {
     if (method === "status")
       return { node_info: { network: "stub" }, sync_info: { latest_block_height: String(height), catching_up: false } };
     if (method === "broadcast_tx_sync") return this.#check(node, Object(params).tx, sequence);
-    if (method === "abci_query") {
-      const info = QueryAccountInfoResponse.fromPartial({ info: { accountNumber: 7n, sequence: BigInt(sequence) } });
-      return { response: { value: Buffer.from(QueryAccountInfoResponse.encode(info).finish()).toString("base64") } };
+    if (method in this.errors) throw new RpcError(-32603, `${method}: Internal error`, this.errors[method]);
+    if (method === "abci_query") return { response: this.#query(Object(params), BigInt(sequence)) };
+    if (method === "consensus_params") return { consensus_params: { block: { max_gas: String(this.maxGas) } } };
+    if (method === "validators") {
+      const validators = Object.entries(this.seats).map(([address, voting_power]) => ({ address, voting_power }));
+      return { total: validators.length, validators };
     }
     const block = this.blocks.slice(0, height)[Number(Object(params).height) - 1];
-    if (block === undefined) throw new RpcError(-32603, "Internal error", "the height is not available");
+    if (block === undefined)
+      throw new RpcError(
+        -32603,
+        "Internal error",
+        "height must be less than or equal to the current blockchain height",
+      );
     return method === "block"
       ? { block: { data: { txs: block.map(({ transaction }) => transaction) } } }
-      : { txs_results: block.map(({ code, events }) => ({ code, events, log: "the log", gas_used: "10" })) };
+      : {
+          txs_results: block.map(({ transaction, code, events }) => ({
+            code,
+            codespace: "sdk",
+            events,
+            log: "the log",
+            gas_used: String(events.length === 0 ? 0 : this.#gasOf(transaction)),
+          })),
+        };
   };
 
+  #gasOf(transaction: string): number {
+    return this.gasPerMessage * (decode(transaction).body?.messages.length ?? 0);
+  }
+
+  #query({ path, data }: { readonly path: string; readonly data: string }, sequence: bigint) {
+    const request = Buffer.from(data, "hex");
+    if (path === "/app/simulate") return this.admit(Tx.decode(request)) ?? this.simulate(Tx.decode(request)) ?? {};
+    const method = this.queries[path.split("/").at(-1) ?? ""];
+    if (method === undefined) return { code: 6, log: "unknown query path: unknown request" };
+    try {
+      return { value: Buffer.from(method(request, sequence).finish()).toString("base64") };
+    } catch (error) {
+      return { code: 6, log: String(error) };
+    }
+  }
+
   #check(node: StubNode, transaction: string, committed: number) {
-    if (node.mempool.includes(transaction)) throw new RpcError(-32603, "Internal error", "tx already exists in cache");
+    const isCommitted = this.blocks
+      .slice(0, node.height)
+      .flat()
+      .some((one) => one.transaction === transaction);
+    if (isCommitted || node.mempool.includes(transaction) || node.invalid?.has(transaction))
+      throw new RpcError(-32603, "Internal error", this.knownText);
+    const error = this.#errorOf(node, transaction, committed);
+    if (error !== undefined) {
+      node.invalid?.add(transaction);
+      return error;
+    }
+    node.mempool.push(transaction);
+    if (node.losesResponses) throw new Error("other side closed");
+    return { code: 0 };
+  }
+
+  #errorOf(node: StubNode, transaction: string, committed: number): StubError | undefined {
     if (node.hasRestarted) return { code: 4, log: "signature verification failed; please verify account number (0)" };
+    if (this.maxGas > 0 && gasLimitOf(decode(transaction)) > this.maxGas) return { code: 41, log: "invalid gas limit" };
     const expected = committed + node.mempool.length;
     const sequence = sequenceOf(transaction);
     if (sequence !== expected)
       return { code: 32, log: `account sequence mismatch, expected ${expected}, got ${sequence}` };
-    node.mempool.push(transaction);
-    if (node.losesResponses) throw new Error("other side closed");
-    return { code: 0 };
+    return this.admit(decode(transaction));
   }
 }

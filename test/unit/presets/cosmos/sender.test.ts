@@ -82,6 +82,44 @@ test.each([{ isDown: true }, { height: 1 }, { hasRestarted: true }])(
   },
 );
 
+test.each(["tx already exists in mempool", "tx already seen"])(
+  "a node that answers a repeated transaction with %j is not blamed for a slow block",
+  async (knownText) => {
+    const { stub, sendWith } = await setUp(2);
+    stub.knownText = knownText;
+    expect(await sendWith([])).toMatchObject({ code: "timeout", attempts: 1 });
+  },
+);
+
+test.each([{ height: 1 }, { hasRestarted: true }])(
+  "a node that has cached its rejection with %j gets the transaction once it has caught up",
+  async (state) => {
+    const { stub, sendWith, commit } = await setUp(1);
+    await sendWith([commit]);
+    const node = Object.assign(stub.nodes[0] ?? {}, state, { invalid: new Set() });
+    const outcome = await sendWith([() => Object.assign(node, { height: undefined, hasRestarted: false }), commit]);
+    expect(outcome).toMatchObject({ ok: true, transaction: stub.blocks[2]?.[0]?.transaction });
+  },
+);
+
+test("the outcome names the version of a transaction that was executed, even if a later one was signed", async () => {
+  const { stub, sendWith, commit } = await setUp(2);
+  Object.assign(stub.nodes[0] ?? {}, { losesResponses: true });
+  Object.assign(stub.nodes[1] ?? {}, { hasRestarted: true, invalid: new Set() });
+  for (const height of [1, 2])
+    expect(await sendWith([() => {}, commit])).toMatchObject({
+      ok: true,
+      transaction: stub.blocks[height]?.[0]?.transaction,
+    });
+  expect(stub.blocks.flat()).toHaveLength(2);
+});
+
+test("a timeout names the error that keeps the blocks from being read", async () => {
+  const { stub, sendWith, commit } = await setUp(1);
+  stub.errors.block_results = "the database is closed";
+  expect((await sendWith([commit])).message).toMatch(/no block that could be read; .*the database is closed/);
+});
+
 test("an account is lent to one operation at a time, and a wait that timed out takes none", async () => {
   const [first, second] = await Promise.all([accountOf(1), accountOf(2)]);
   const pool = new AccountPool([first, second]);

@@ -24,7 +24,7 @@ function movesIn({ typeUrl, value }: Any): [validator: string, amount: bigint][]
 }
 
 /** Applies generated messages to five validators, and returns their stakes after each. */
-function simulate(count: number, limits: Pick<Position, "canUndelegate" | "canRedelegate">) {
+function simulate(count: number, limits: Pick<Position, "canUndelegate" | "canRedelegate">, funds = 10n ** 12n) {
   const tokens = new Map(Object.entries(genesis));
   const held = addresses.map(() => new Map<string, bigint>());
   return Array.from({ length: count }, (_, step) => {
@@ -36,7 +36,8 @@ function simulate(count: number, limits: Pick<Position, "canUndelegate" | "canRe
         return Validator.fromPartial({ operatorAddress, tokens: String(stake), status });
       });
     const draw = { account: { address: "own" }, random: seededRandom(1, step), chain: { denom: "stake" }, addresses };
-    const message = drawStakeMessage({ validators, delegations, ...limits }, draw as unknown as Draw);
+    const balance = [...delegations.values()].reduce((left, amount) => left - amount, funds);
+    const message = drawStakeMessage({ validators, delegations, balance, ...limits }, draw as unknown as Draw);
     for (const [validator, amount] of movesIn(message)) {
       tokens.set(validator, (tokens.get(validator) ?? 0n) + amount);
       delegations.set(validator, (delegations.get(validator) ?? 0n) + amount);
@@ -44,6 +45,7 @@ function simulate(count: number, limits: Pick<Position, "canUndelegate" | "canRe
     }
     return {
       type: message.typeUrl.split(".").at(-1),
+      balance,
       tokens: new Map(tokens),
       unseated: validators.at(-1)?.operatorAddress,
     };
@@ -59,6 +61,11 @@ test("the load changes the last seat, and adds at most a ninth to the stake of a
   );
   for (const [validator, stake] of Object.entries(genesis))
     expect(steps.every(({ tokens }) => (tokens.get(validator) ?? 0n) <= (stake * 10n) / 9n)).toBe(true);
+});
+
+test("an account that is poor in comparison with the validators keeps half of its tokens", () => {
+  const steps = simulate(3_000, { canUndelegate: () => true, canRedelegate: () => false }, 1_000_000n);
+  expect(Math.min(...steps.map(({ balance }) => Number(balance)))).toBeGreaterThanOrEqual(500_000);
 });
 
 test("an account that can move no stake withdraws its rewards instead", () => {
