@@ -5,10 +5,10 @@ import { Account } from "./accounts.ts";
 import { maxBatchCalls } from "./call-queue.ts";
 import { findFeeMismatch } from "./fee-model.ts";
 import { watchFees } from "./fees.ts";
+import { GasEstimator, transferContent } from "./gas.ts";
 import { InclusionTracker } from "./inclusions.ts";
 import { EvmLedgerReader } from "./ledger-reader.ts";
 import { polledBlocks } from "./polled-blocks.ts";
-import { Preparation, transferContent } from "./preparation.ts";
 import { NodeRpc } from "./rpc.ts";
 import { publicRoute, Sender } from "./sender.ts";
 import { fromHex } from "./transaction.ts";
@@ -47,7 +47,7 @@ async function sendTransfer(node: NodeRpc, fundedKey: string | undefined): Promi
     const route = publicRoute(chain);
     const sender = new Sender(chain, [node], [account], inclusions);
     const transfer = transferContent(account.address, 0n);
-    const gas = await new Preparation([node], route, () => sender).gasFor(account, transfer);
+    const { value: gas } = await new GasEstimator([node], chain).limitFor(account, transfer);
     await account.recover(node);
     const value = fundedKey === undefined ? 1n : 0n; // A chain without fees would accept an empty transfer.
     const {
@@ -55,7 +55,7 @@ async function sendTransfer(node: NodeRpc, fundedKey: string | undefined): Promi
       code,
       message = code,
       transaction = "",
-    } = await sender.send({ ...transfer, gas, value }, route, deadlineIn(blockLimitMs));
+    } = await chain.findAcceptedFees(() => sender.send({ ...transfer, gas, value }, route, deadlineIn(blockLimitMs)));
     if (fundedKey === undefined && code === "insufficient_funds") return;
     if (!ok || fundedKey === undefined)
       throw new Error(`the transfer from ${account.address} ended with: ${message ?? "success"}`);

@@ -1,32 +1,30 @@
 import { accountKey } from "../../schema/derived-keys.ts";
 import { messageOf } from "../../schema/errors.ts";
 import type { Endpoint, RunSpec } from "../../schema/run/spec.ts";
+import { deployGas } from "../../schema/systems/quorum-gas-costs.ts";
 import { readAccountKeys, readCredential, workerKeys } from "../../workloads/core/account-keys.ts";
 import type { ConnectOptions, OperationContext, Outcome } from "../../workloads/core/connector.ts";
 import type { LedgerConnector } from "../../workloads/core/ledger-reader.ts";
-import { seededRandom } from "../../workloads/core/random.ts";
-import { createValueGenerator } from "../../workloads/core/values.ts";
 import { Account } from "./accounts.ts";
 import { findFeeMismatch } from "./fee-model.ts";
-import { watchFees } from "./fees.ts";
+import { type WatchedChain, watchFees } from "./fees.ts";
+import { GasEstimator, transferContent } from "./gas.ts";
 import { InclusionTracker } from "./inclusions.ts";
 import { EvmLedgerReader, openMemberCalls } from "./ledger-reader.ts";
 import { repairNonces } from "./nonce-repair.ts";
+import { operationContents } from "./operations.ts";
 import { polledBlocks } from "./polled-blocks.ts";
-import { contractsOf, Preparation, transferContent } from "./preparation.ts";
+import { contractsOf, Preparation } from "./preparation.ts";
 import { type EvmOperation, privateKeyPattern } from "./preset.ts";
 import { NodeRpc } from "./rpc.ts";
 import { type Chain, publicRoute, Sender, type TransactionContent } from "./sender.ts";
 import { SentHistory } from "./sent-history.ts";
-import { putContent } from "./storage-contract.ts";
-import { tokenContent } from "./token-contract.ts";
-import { addressOf, type Fees, fromHex } from "./transaction.ts";
+import { addressOf, fromHex } from "./transaction.ts";
+import { watchCosts } from "./unusual/costs.ts";
 import { UnusualOperation } from "./unusual/operation.ts";
 
 /** The number of transactions that a worker keeps for resending. They take about 25 MB. */
 const historyLength = 50_000;
-const maxAmount = 1_000_000;
-const storedValueBytes = 32;
 
 export interface EvmLoad {
   readonly operations: readonly EvmOperation[];
@@ -58,36 +56,27 @@ export async function connectEvm(spec: RunSpec, options: ConnectOptions, load: E
     });
     const inclusions = new InclusionTracker(nodes, options.worker, polledBlocks(chain.height));
     open.unshift(inclusions);
-    const route = publicRoute(chain);
     const senderOf = (account: Account, fees: Chain = chain) => new Sender(fees, nodes, [account], inclusions);
-    const preparation = new Preparation(nodes, route, senderOf);
-    const [first] = wallet.accounts as [Account];
-    const transferGas = await preparation.gasFor(wallet.funder ?? first, transferContent(first.address, 0n));
+    const preparation = new Preparation(nodes, chain, senderOf);
+    const estimator = new GasEstimator(nodes, chain);
+    const [first, ...others] = wallet.accounts as [Account, ...Account[]];
+    const transferGas = await estimator.limitFor(wallet.funder ?? first, transferContent(first.address, 0n));
     await preparation.readNonces(wallet.signers);
     repairNonces({ chain, nodes, transferGas }, wallet.signers, closed.signal);
-    await prepare(preparation, wallet, chain, load);
-
-    const probe = options.worker === 0 ? await preparation.sendEmptyTransfer(first, transferGas) : undefined;
-    const feeMismatch = probe && (await findFeeMismatch(ledger, load.endpoints, probe));
+    await prepare(preparation, wallet, load);
 
     const sender = new Sender(chain, nodes, wallet.accounts, inclusions);
-    const operations: Record<string, Operation> = {};
-    const contents = contentGenerators(spec, options, load, wallet);
-    for (const name of load.operations.filter((one) => one !== "unusual")) {
-      const estimate = () =>
-        preparation.gasFor(first, contents[name]({ sequence: 0, random: seededRandom(spec.seed, 0) }));
-      const send = (gas: number, context: OperationContext) =>
-        sender.send({ ...contents[name](context), gas }, route, context);
-      operations[name] = withoutEarlierTimes(await withEstimatedGas(estimate, send));
-    }
-    let rejectedForms: readonly string[] | undefined;
-    if (load.operations.includes("unusual")) {
-      const keySeed = Buffer.concat([first.key, Buffer.from(spec.run)]);
-      const { factory } = wallet.contracts;
-      const unusual = new UnusualOperation({ chain, sender, senderOf, factory, transferGas, seed: spec.seed, keySeed });
-      rejectedForms = await unusual.findAcceptedForms();
-      operations.unusual = withoutEarlierTimes((context) => unusual.send(context));
-    }
+    const connection = { chain, wallet, sender, senderOf, preparation, estimator, closed: closed.signal };
+    const { operations, trials, unusual } = await createOperations(spec, options, load, connection);
+    // The first account must be in no other transaction of the block that shows its fee.
+    if (others.length === 0) await preparation.tryOperations([first], trials);
+    const [probe] = await Promise.all([
+      options.worker === 0 ? preparation.sendEmptyTransfer(first, transferGas) : undefined,
+      others.length > 0 ? preparation.tryOperations(others, trials) : undefined,
+    ]);
+    const feeMismatch = probe && (await findFeeMismatch(ledger, load.endpoints, probe));
+    await preparation.requireFunds(wallet.accounts, Math.max(0, ...[...trials.values()].map(({ gas }) => gas)));
+    const rejectedForms = await unusual?.findAcceptedForms();
     const request = { method: "POST", path: "/eth_sendRawTransaction" };
     const requests = Object.fromEntries(load.operations.map((name) => [name, request]));
     return { operations, requests, ledger, chainTraits: { feeMismatch, rejectedForms }, close };
@@ -114,23 +103,52 @@ const withoutEarlierTimes =
     return outcome;
   };
 
-/** Estimates the gas again after a rejection for too little, because a rollup's gas follows the price of its base chain. */
-async function withEstimatedGas(
-  estimate: () => Promise<number>,
-  send: (gas: number, context: OperationContext) => Promise<Outcome>,
-): Promise<Operation> {
-  let gas = await estimate();
-  let estimating: Promise<number> | undefined;
-  return async (context) => {
-    const offered = gas;
-    const outcome = await send(offered, context);
-    if (outcome.code !== "gas") return outcome;
-    // If no node responds, the operation keeps its rejection.
-    estimating ??= estimate().catch(() => offered);
-    gas = await estimating;
-    estimating = undefined;
-    return gas > offered && context.remainingMs() > 0 ? await send(gas, context) : outcome;
-  };
+interface Connection {
+  readonly chain: WatchedChain;
+  readonly wallet: Wallet;
+  readonly sender: Sender;
+  readonly senderOf: (account: Account, fees: Chain) => Sender;
+  readonly preparation: Preparation;
+  readonly estimator: GasEstimator;
+  readonly closed: AbortSignal;
+}
+
+/** Returns the operations with the gas and the amounts that the chain needs, and a trial transaction for each. */
+async function createOperations(spec: RunSpec, { worker }: ConnectOptions, load: EvmLoad, connection: Connection) {
+  const { chain, wallet, sender, senderOf, preparation, estimator, closed } = connection;
+  const { accounts, addresses, contracts } = wallet;
+  const [first] = accounts as [Account];
+  const ownAddress = (accounts.at(-1) as Account).address;
+  const lowestBalance = await preparation.lowestBalance(accounts);
+  const contents = operationContents(spec, {
+    worker,
+    keys: load.keys,
+    addresses,
+    ownAddress,
+    lowestBalance,
+    contracts,
+  });
+  const route = publicRoute(chain);
+  const operations: Record<string, Operation> = {};
+  const trials = new Map<string, TransactionContent>();
+  for (const name of load.operations.filter((one) => one !== "unusual")) {
+    const { sample, trial = sample, next } = contents[name];
+    const limit = await estimator.limitFor(first, sample);
+    trials.set(name, { ...trial, gas: limit.value });
+    operations[name] = withoutEarlierTimes((context) => {
+      const content = next(context);
+      return limit.send((gas) => sender.send({ ...content, gas }, route, context), context);
+    });
+  }
+  if (!load.operations.includes("unusual")) return { operations, trials };
+
+  const keySeed = Buffer.concat([first.key, Buffer.from(spec.run)]);
+  const costs = await watchCosts(estimator, first, closed);
+  const { factory } = contracts;
+  const unusual = new UnusualOperation({ chain, sender, senderOf, factory, costs, seed: spec.seed, keySeed });
+  trials.set("unusual", unusual.trial());
+  operations.unusual = withoutEarlierTimes((context) => unusual.send(context));
+  return { operations, trials, unusual };
 }
 
 type Wallet = Awaited<ReturnType<typeof openWallet>>;
@@ -157,38 +175,13 @@ async function openWallet({ workers }: RunSpec, { worker, credentials }: Connect
   };
 }
 
-async function prepare(
-  preparation: Preparation,
-  wallet: Wallet,
-  { gasPrice }: Fees,
-  { operations, hasFunder }: EvmLoad,
-): Promise<void> {
+async function prepare(preparation: Preparation, wallet: Wallet, { operations, hasFunder }: EvmLoad): Promise<void> {
   const { accounts, deployer, funder, addresses, contracts } = wallet;
   if (funder && deployer) await preparation.fund(funder, [...addresses, deployer.address]);
-  await preparation.requireFunds(wallet.signers, gasPrice, hasFunder);
+  await preparation.requireFunds(wallet.signers, deployGas, hasFunder);
   if (operations.every((name) => name === "transfer")) return;
   const needsFactory = operations.includes("unusual");
   if (deployer) await preparation.deployContracts(deployer, needsFactory);
   await preparation.awaitContracts([contracts.token, contracts.storage, ...(needsFactory ? [contracts.factory] : [])]);
   if (operations.includes("token_transfer")) await preparation.mintTokens(contracts.token, accounts);
-}
-
-type Draw = Pick<OperationContext, "random" | "sequence">;
-
-/** Transfers stay among the load's accounts, so that both of their ends are checked. */
-function contentGenerators(
-  spec: RunSpec,
-  { worker }: ConnectOptions,
-  { keys }: EvmLoad,
-  { addresses, contracts }: Wallet,
-): Record<Exclude<EvmOperation, "unusual">, (draw: Draw) => TransactionContent> {
-  const recipient = ({ random }: Draw) => addresses[random.below(addresses.length)] as string;
-  const amount = ({ random }: Draw) => BigInt(1 + random.below(maxAmount));
-  const createValue = createValueGenerator(worker, spec.run, storedValueBytes);
-  const storage = fromHex(contracts.storage);
-  return {
-    transfer: (draw) => transferContent(recipient(draw), amount(draw)),
-    token_transfer: (draw) => tokenContent(contracts.token, "transfer", recipient(draw), amount(draw)),
-    call: ({ random, sequence }) => putContent(storage, worker * keys + random.below(keys), createValue(sequence)),
-  };
 }

@@ -6,6 +6,7 @@
  */
 import { RpcError } from "../../workloads/core/rpc-error.ts";
 import type { Account } from "./accounts.ts";
+import type { GasCost } from "./gas.ts";
 import { everySecond } from "./periodic.ts";
 import { rpcErrorCode } from "./rejections.ts";
 import { askAll, availableNode, type NodeRpc } from "./rpc.ts";
@@ -21,7 +22,7 @@ export interface RepairSetup {
   readonly chain: Chain;
   readonly nodes: readonly NodeRpc[];
   /** The gas limit of a plain transfer. */
-  readonly transferGas: number;
+  readonly transferGas: GasCost;
 }
 
 /** Closes the nonce gaps of accounts with a history, until the signal aborts. */
@@ -38,8 +39,8 @@ class AccountRepair {
   readonly #setup: RepairSetup;
   readonly #account: Account;
   readonly #history: SentHistory;
-  /** The nodes that have rejected a transaction as too cheap since the fees rose, by nonce. */
-  readonly #underpricedAt = new Map<number, Set<NodeRpc>>();
+  /** The nodes that have rejected a transaction since the fees or the gas costs changed, by nonce. */
+  readonly #outdatedAt = new Map<number, Set<NodeRpc>>();
 
   constructor(setup: RepairSetup, account: Account, history: SentHistory) {
     this.#setup = setup;
@@ -73,30 +74,32 @@ class AccountRepair {
       return true;
     } catch (error) {
       if (!(error instanceof RpcError)) throw error;
-      if (rpcErrorCode(error) === "underpriced" && this.#setup.chain.gasPrice > gasPrice)
-        this.#noteUnderpriced(node, nonce);
+      const code = rpcErrorCode(error);
+      if (code === "gas") await this.#setup.transferGas.refresh();
+      if (code === "gas" || (code === "underpriced" && this.#setup.chain.gasPrice > gasPrice))
+        this.#noteOutdated(node, nonce);
       return false;
     }
   }
 
-  /** Replaces a transaction once all nodes have rejected its price. A single node may only have a full pool. */
-  #noteUnderpriced(node: NodeRpc, nonce: number): void {
-    const nodes = (this.#underpricedAt.get(nonce) ?? new Set()).add(node);
-    this.#underpricedAt.set(nonce, nodes);
+  /** Replaces a transaction once all nodes have rejected its price or its gas. A single node may only have a full pool. */
+  #noteOutdated(node: NodeRpc, nonce: number): void {
+    const nodes = (this.#outdatedAt.get(nonce) ?? new Set()).add(node);
+    this.#outdatedAt.set(nonce, nodes);
     if (!this.#setup.nodes.every((one) => nodes.has(one) || !one.isAvailable)) return;
-    this.#underpricedAt.delete(nonce);
+    this.#outdatedAt.delete(nonce);
     this.#substitute(nonce);
   }
 
   /** Signs an empty transfer that uses up a nonce whose transaction was rejected, forgotten or priced out. */
   #substitute(nonce: number) {
-    const { chain, transferGas: gas } = this.#setup;
+    const { chain, transferGas } = this.#setup;
     const { gasPrice, tip } = chain;
     const transfer = {
       to: fromHex(this.#account.address),
       value: 0n,
       data: new Uint8Array(),
-      gas,
+      gas: transferGas.value,
       nonce,
       gasPrice,
       tip,

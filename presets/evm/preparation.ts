@@ -1,15 +1,16 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { log } from "../../nodes/shared/log.ts";
+import { messageOf } from "../../schema/errors.ts";
 import { setUpLimitMs } from "../../schema/run/time-limits.ts";
-import { deployGas, transferGas } from "../../schema/systems/quorum-gas-costs.ts";
 import { deadlineIn } from "../../workloads/core/deadline.ts";
-import { RpcError } from "../../workloads/core/rpc-error.ts";
 import type { Account } from "./accounts.ts";
+import type { WatchedChain } from "./fees.ts";
+import { type GasCost, GasEstimator, newAccountTransfer, transferContent } from "./gas.ts";
 import { askAll, type NodeRpc, quantity, smallQuantity } from "./rpc.ts";
-import type { Sender, TransactionContent, TransactionRoute } from "./sender.ts";
+import { publicRoute, type Sender, type TransactionContent } from "./sender.ts";
 import { deployCode, deployment } from "./storage-contract.ts";
 import { balanceCall, tokenCode, tokenContent } from "./token-contract.ts";
-import { contractAddressOf, fromHex, toHex } from "./transaction.ts";
+import { contractAddressOf } from "./transaction.ts";
 import { factoryCode } from "./unusual/shared-contracts.ts";
 
 const requestLimitMs = 5_000;
@@ -27,23 +28,28 @@ export const contractsOf = (deployer: string) => ({
   factory: contractAddressOf(deployer, 2),
 });
 
-export const transferContent = (to: string, value: bigint): TransactionContent => ({
-  to: fromHex(to),
-  value,
-  data: new Uint8Array(),
-  gas: transferGas,
-});
+/** The advice for a transaction that fails before the load, by the code of its outcome. */
+const fixes: Readonly<Record<string, string>> = {
+  insufficient_funds:
+    "Give every address in $ORRERY_ACCOUNTS more funds in the genesis, or set network.chain.fundFrom to a key with enough funds.",
+  underpriced: "Higher fees did not help. Lower the nodes' minimum gas price in network.command, or in the genesis.",
+  gas: "Raise the block gas limit in the genesis, or remove the operation that needs this from workload.operations.",
+};
+const otherFix =
+  "Configure the chain to accept this transaction, or remove the operation that needs it from workload.operations.";
 
 /** Prepares a network for the load. Each step skips the work that an earlier run has done. */
 export class Preparation {
   readonly #nodes: readonly NodeRpc[];
-  readonly #route: TransactionRoute;
+  readonly #chain: WatchedChain;
+  readonly #estimator: GasEstimator;
   readonly #senderOf: (account: Account) => Sender;
   readonly #deadline = deadlineIn(setUpLimitMs);
 
-  constructor(nodes: readonly NodeRpc[], route: TransactionRoute, senderOf: (account: Account) => Sender) {
+  constructor(nodes: readonly NodeRpc[], chain: WatchedChain, senderOf: (account: Account) => Sender) {
     this.#nodes = nodes;
-    this.#route = route;
+    this.#chain = chain;
+    this.#estimator = new GasEstimator(nodes, chain);
     this.#senderOf = senderOf;
   }
 
@@ -67,12 +73,12 @@ export class Preparation {
         `the account of network.chain.fundFrom, ${funder.address}, has no funds. Name a key that the genesis funds.`,
       );
     const poor = await waitForAll(addresses, async (address) => 2n * (await this.#balanceOf(address)) >= share, 0);
-    const gas = await this.gasFor(funder, transferContent(addresses[0] ?? funder.address, 1n));
+    const limit = await this.#estimator.limitFor(funder, newAccountTransfer());
     const step = `funding ${poor.length} accounts`;
-    let open = poor.map((address) => ({ ...transferContent(address, share), gas }));
+    let open = poor.map((address) => transferContent(address, share));
     for (let window = fundedAtOnce; open.length > 0; ) {
       const transfers = open.slice(0, window);
-      const results = await Promise.allSettled(transfers.map((transfer) => this.#send(funder, transfer, step)));
+      const results = await Promise.allSettled(transfers.map((transfer) => this.#send(funder, transfer, step, limit)));
       const rejected = transfers.filter((_, index) => results[index]?.status === "rejected");
       const [failure] = results.filter((one) => one.status === "rejected");
       if (failure !== undefined && (transfers.length === 1 || this.#deadline.remainingMs() < pollMs))
@@ -83,21 +89,40 @@ export class Preparation {
   }
 
   /** Sends an empty transfer from an account to itself, and returns its hash once the nodes have its block. */
-  async sendEmptyTransfer(account: Account, gas: number): Promise<string> {
-    const hash = await this.#send(account, { ...transferContent(account.address, 0n), gas }, "a first transfer");
+  async sendEmptyTransfer(account: Account, limit: GasCost): Promise<string> {
+    const hash = await this.#send(account, transferContent(account.address, 0n), "a first transfer", limit);
     await this.#awaitNodes();
     return hash;
   }
 
-  /** @param isFunded True if the first worker funds the accounts, in which case this method waits for it */
-  async requireFunds(accounts: readonly Account[], gasPrice: bigint, isFunded: boolean): Promise<void> {
-    const least = BigInt(deployGas) * gasPrice + 1n;
+  /** Sends one transaction of each operation, so that a load that cannot work is refused instead of failing the network. */
+  async tryOperations(accounts: readonly Account[], trials: ReadonlyMap<string, TransactionContent>): Promise<void> {
+    await Promise.all(
+      [...trials].map(([name, content], index) =>
+        this.#send(accounts[index % accounts.length] as Account, content, `the trial of the operation ${name}`),
+      ),
+    );
+    await this.#awaitNodes();
+  }
+
+  async lowestBalance(accounts: readonly Account[]): Promise<bigint> {
+    const balances = await Promise.all(accounts.map(({ address }) => this.#balanceOf(address)));
+    return balances.toSorted((one, other) => Number(one - other))[0] ?? 0n;
+  }
+
+  /**
+   * Requires that each account can pay for a transaction with this gas limit.
+   *
+   * @param isFunding True if the first worker is funding the accounts, in which case this method waits for it
+   */
+  async requireFunds(accounts: readonly Account[], gas: number, isFunding = false): Promise<void> {
+    const least = BigInt(gas) * this.#chain.gasPrice + 1n;
     const hasFunds = async ({ address }: Account) => (await this.#balanceOf(address)) >= least;
-    const [poor] = await waitForAll(accounts, hasFunds, isFunded ? this.#deadline.remainingMs() : 0);
+    const [poor] = await waitForAll(accounts, hasFunds, isFunding ? this.#deadline.remainingMs() : 0);
     if (poor === undefined) return await this.#awaitNodes();
-    const fix = isFunded
+    const fix = isFunding
       ? "Give network.chain.fundFrom more funds, or read the log of the first worker, which distributes them."
-      : "Fund every address in $ORRERY_ACCOUNTS in the genesis, or set network.chain.fundFrom to a funded key.";
+      : fixes.insufficient_funds;
     throw new Error(
       `the account ${poor.address} of the load has less than ${least} wei, which one transaction may cost. ${fix}`,
     );
@@ -108,7 +133,7 @@ export class Preparation {
     const next = deployer.takeNonce();
     deployer.releaseNonce(next);
     for (const content of [tokenCode, deployCode, ...(needsFactory ? [factoryCode] : [])].slice(next).map(deployment))
-      await this.#send(deployer, { ...content, gas: await this.gasFor(deployer, content) }, "deploying a contract");
+      await this.#send(deployer, content, "deploying a contract");
   }
 
   async awaitContracts(addresses: readonly string[]): Promise<void> {
@@ -123,30 +148,10 @@ export class Preparation {
     const mint = async (account: Account): Promise<void> => {
       if (2n * (await this.#highest("eth_call", balanceCall(token, account.address))) >= mintedTokens) return;
       const content = tokenContent(token, "mint", account.address, mintedTokens);
-      await this.#send(account, { ...content, gas: await this.gasFor(account, content) }, "minting tokens");
+      await this.#send(account, content, "minting tokens");
     };
     await Promise.all(accounts.map(mint));
     await this.#awaitNodes();
-  }
-
-  /** Returns a transaction's gas limit, or twice the estimate on a chain that charges more gas than Ethereum. */
-  async gasFor({ address }: Account, { to, value, data, gas }: TransactionContent): Promise<number> {
-    const call = {
-      from: address,
-      ...(to.length > 0 && { to: toHex(to) }),
-      value: `0x${value.toString(16)}`,
-      data: toHex(data),
-    };
-    try {
-      const ask = async (node: NodeRpc) =>
-        smallQuantity.parse(await node.call("eth_estimateGas", [call], requestLimitMs));
-      const estimate = Math.max(...(await askAll(this.#nodes, ask)));
-      return estimate <= gas ? gas : 2 * estimate;
-    } catch (error) {
-      if (!(error instanceof RpcError)) throw error;
-      log("warn", "gas cannot be estimated, so Ethereum's costs are assumed", { problem: error.message });
-      return gas;
-    }
   }
 
   /** Waits until the nodes have the latest block, so that none rejects a transaction that depends on it. */
@@ -175,9 +180,12 @@ export class Preparation {
   }
 
   /** Sends a transaction, waits for its block, and returns its hash. The transaction is sent again while the pool is full. */
-  async #send(account: Account, content: TransactionContent, step: string): Promise<string> {
+  async #send(account: Account, content: TransactionContent, step: string, knownLimit?: GasCost): Promise<string> {
+    const limit = knownLimit ?? (await this.#estimator.limitFor(account, content));
+    const sendWith = (gas: number) =>
+      this.#senderOf(account).send({ ...content, gas }, publicRoute(this.#chain), this.#deadline);
     for (;;) {
-      const outcome = await this.#senderOf(account).send(content, this.#route, this.#deadline);
+      const outcome = await this.#chain.findAcceptedFees(() => limit.send(sendWith, this.#deadline));
       const { ok, code, message = code, transaction = "" } = outcome;
       if (ok) return transaction;
       if (code === "no_status")
@@ -188,9 +196,21 @@ export class Preparation {
         throw new Error(
           `${step} did not finish within ${setUpLimitMs / 1000} s. Check that the chain produces blocks, or lower network.chain.accounts.`,
         );
-      if (code !== "txpool_full") throw new Error(`${step} from ${account.address} failed: ${message}`);
+      if (code !== "txpool_full") {
+        const cause = code === "reverted" ? await this.#revertReason(account, content) : message;
+        const fix = fixes[/gas required exceeds|out of gas/i.test(cause ?? "") ? "gas" : (code ?? "")] ?? otherFix;
+        throw new Error(`${step} from ${account.address} failed: ${cause}. ${fix}`);
+      }
       await sleep(pollMs);
     }
+  }
+
+  /** A receipt has no message, but a node explains why it cannot estimate the same transaction. */
+  #revertReason(account: Account, content: TransactionContent): Promise<string> {
+    return this.#estimator.estimate(account, content).then(
+      () => "it reverted",
+      (error: unknown) => `it reverted, and eth_estimateGas answers: ${messageOf(error)}`,
+    );
   }
 }
 

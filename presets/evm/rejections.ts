@@ -27,7 +27,11 @@ const rejections = [
     codes: [809],
     pattern: /insufficient ?(funds|balance)|up-?front cost exceeds/i,
   },
-  { reason: "gas", codes: [800, 801, 803], pattern: /exceeds block gas limit|intrinsic ?gas|gas limit too low/i },
+  {
+    reason: "gas",
+    codes: [800, 801, 803],
+    pattern: /exceeds block gas limit|intrinsic ?gas|gas limit too (low|high)|floor data gas/i,
+  },
   { reason: "too_large", codes: [], pattern: /oversized data|exceeds max/i },
   {
     reason: "underpriced",

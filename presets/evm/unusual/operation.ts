@@ -5,9 +5,11 @@ import type { OperationContext, Outcome } from "../../../workloads/core/connecto
 import { deadlineIn } from "../../../workloads/core/deadline.ts";
 import { seededRandom } from "../../../workloads/core/random.ts";
 import { Account } from "../accounts.ts";
-import { transferContent } from "../preparation.ts";
+import type { WatchedChain } from "../fees.ts";
+import { transferContent } from "../gas.ts";
 import { type Chain, publicRoute, type SendContext, type Sender } from "../sender.ts";
 import { maxBlobCost } from "../zero-blob.ts";
+import type { UnusualCosts } from "./costs.ts";
 import { Operands } from "./operands.ts";
 import { sharedContractsOf } from "./shared-contracts.ts";
 import { type Form, forms, type UnusualTransaction, UnusualTransactions } from "./transactions.ts";
@@ -17,12 +19,12 @@ const trialLimitMs = 40_000;
 const fundsPollMs = 250;
 
 export interface UnusualSetup {
-  readonly chain: Chain;
+  readonly chain: WatchedChain;
   /** Sends from the worker's accounts. */
   readonly sender: Sender;
   readonly senderOf: (account: Account, fees: Chain) => Sender;
   readonly factory: string;
-  readonly transferGas: number;
+  readonly costs: UnusualCosts;
   readonly seed: number;
   /** A secret that is unique to this worker and run. The keys of new accounts derive from it. */
   readonly keySeed: Uint8Array;
@@ -37,7 +39,16 @@ export class UnusualOperation {
 
   constructor(setup: UnusualSetup) {
     this.#setup = setup;
-    this.#transactions = new UnusualTransactions(sharedContractsOf(setup.factory, setup.seed), setup.transferGas);
+    this.#transactions = new UnusualTransactions(
+      sharedContractsOf(setup.factory, setup.seed),
+      setup.costs,
+      setup.chain,
+    );
+  }
+
+  /** Returns a transaction that must succeed if the chain can run the programs. */
+  trial(): UnusualTransaction {
+    return this.#transactions.reference();
   }
 
   /**
@@ -61,7 +72,11 @@ export class UnusualOperation {
     );
   }
 
-  async send(context: OperationContext): Promise<Outcome> {
+  send(context: OperationContext): Promise<Outcome> {
+    return this.#setup.costs.transfer.send(() => this.#sendNext(context), context);
+  }
+
+  async #sendNext(context: OperationContext): Promise<Outcome> {
     const { chain, sender } = this.#setup;
     const transaction = this.#transactions.next(new Operands(context.random), this.#accepted);
     if (transaction.fromNewAccount !== undefined) return await this.#sendFromNewAccount(transaction, context);
@@ -70,13 +85,14 @@ export class UnusualOperation {
 
   /** The outcome names the transaction that funds the account, because only that one is resent after a reorg. */
   async #sendFromNewAccount(transaction: UnusualTransaction, context: SendContext): Promise<Outcome> {
-    const { chain, sender, senderOf, keySeed, transferGas } = this.#setup;
+    const { chain, sender, senderOf, keySeed, costs } = this.#setup;
     const route = publicRoute(chain);
     const fees = { ...chain }; // The funds must match the price exactly.
     const account = new Account(keccak_256(Buffer.concat([keySeed, Buffer.from(String(this.#newAccounts++))])));
     const blobCost = transaction.envelope?.type === 3 ? maxBlobCost : 0n;
     const cost = transaction.value + BigInt(transaction.gas) * fees.gasPrice + blobCost;
-    const funding = await sender.send({ ...transferContent(account.address, cost), gas: transferGas }, route, context);
+    const transfer = transferContent(account.address, cost);
+    const funding = await costs.newAccount.send((gas) => sender.send({ ...transfer, gas }, route, context), context);
     if (!funding.ok) return funding;
     const newSender = senderOf(account, fees);
     for (const deadline = deadlineIn(Math.min(context.remainingMs(), 20 * fundsPollMs)); ; await sleep(fundsPollMs)) {

@@ -46,6 +46,8 @@ interface ProgramOptions {
   /** The probability that the program ends in another way than by returning its digest. */
   readonly oddEnding: number;
   readonly shared?: SharedContracts | undefined;
+  /** Multiplies the gas of calls, on a chain where execution costs more. The default is 1. */
+  readonly gasFactor?: number;
 }
 
 export const generateProgram = (draw: Operands, options: ProgramOptions): Uint8Array =>
@@ -54,11 +56,13 @@ export const generateProgram = (draw: Operands, options: ProgramOptions): Uint8A
 class ProgramGenerator {
   readonly #draw: Operands;
   readonly #options: ProgramOptions;
+  readonly #gasFactor: number;
   readonly #code = new Assembler();
 
   constructor(draw: Operands, options: ProgramOptions) {
     this.#draw = draw;
     this.#options = options;
+    this.#gasFactor = options.gasFactor ?? 1;
   }
 
   generate(): Uint8Array {
@@ -160,7 +164,7 @@ class ProgramGenerator {
     const draw = this.#draw;
     const kind = draw.oneOf(["CALL", "CALL", "STATICCALL", "DELEGATECALL", "CALLCODE"]);
     const gas = draw.weighted<Expression>([
-      [16, draw.oneOf([20_000, 60_000, 100_000])],
+      [16, this.#gasFactor * draw.oneOf([20_000, 60_000, 100_000])],
       [3, draw.oneOf([0, 1, 700, 2_300])],
       [1, draw.word()],
     ]);
@@ -173,7 +177,12 @@ class ProgramGenerator {
 
   #callNewContract(): void {
     const draw = this.#draw;
-    const program = generateProgram(draw, { depth: this.#options.depth - 1, steps: 1 + draw.below(3), oddEnding: 0.5 });
+    const program = generateProgram(draw, {
+      depth: this.#options.depth - 1,
+      steps: 1 + draw.below(3),
+      oddEnding: 0.5,
+      gasFactor: this.#gasFactor,
+    });
     // The program is either the code of the contract or its constructor.
     const creationCode = draw.chance(0.8) ? creationCodeOf(program) : program;
     const operands = [this.#value(), memory.buffer, creationCode.length];
@@ -188,7 +197,7 @@ class ProgramGenerator {
   /** The factory gets no gas if the contract exists, because a collision would use up all of it. */
   #callSharedContract({ factory, contracts }: SharedContracts): void {
     const { address, creationCode } = this.#draw.oneOf(contracts);
-    const gas: Expression = ["MUL", factoryGas, ["ISZERO", ["EXTCODESIZE", address]]];
+    const gas: Expression = ["MUL", this.#gasFactor * factoryGas, ["ISZERO", ["EXTCODESIZE", address]]];
     if (this.#draw.chance(0.7)) {
       this.#code.store(memory.buffer, creationCode);
       this.#record(["CALL", gas, factory, 0, memory.buffer, creationCode.length, 0, 0]);

@@ -1,7 +1,9 @@
 import { keccak_256 } from "@noble/hashes/sha3.js";
 import { transferGas } from "../../../schema/systems/quorum-gas-costs.ts";
+import type { WatchedChain } from "../fees.ts";
 import type { TransactionContent } from "../sender.ts";
 import { type AccessList, addressOf, type Envelope, encodeWord, fromHex } from "../transaction.ts";
+import { referenceProgram, type UnusualCosts } from "./costs.ts";
 import type { Operands } from "./operands.ts";
 import { generateProgram, type SharedContracts } from "./program.ts";
 
@@ -27,10 +29,11 @@ export interface UnusualTransaction extends TransactionContent {
 const intrinsicGas = {
   creation: 32_000,
   byte: 64,
-  address: 2_400 + 20 * 64,
-  slot: 1_900 + 32 * 64,
+  address: 2_900 + 20 * 64,
+  slot: 2_000 + 32 * 64,
   authorization: 25_000,
 };
+/** The gas for execution, before it is multiplied by the chain's factor. */
 const programGas = 700_000;
 const callGas = 150_000;
 /** geth accepts transactions of up to 128 KiB. */
@@ -42,12 +45,18 @@ const addressBytes = (address: number | bigint): Uint8Array => encodeWord(BigInt
 /** Generates valid but unusual transactions. */
 export class UnusualTransactions {
   readonly #shared: SharedContracts;
-  readonly #baseGas: number;
+  readonly #costs: UnusualCosts;
+  readonly #chain: WatchedChain;
 
-  /** @param baseGas The gas of a plain transfer on this chain */
-  constructor(shared: SharedContracts, baseGas: number) {
+  constructor(shared: SharedContracts, costs: UnusualCosts, chain: WatchedChain) {
     this.#shared = shared;
-    this.#baseGas = baseGas;
+    this.#costs = costs;
+    this.#chain = chain;
+  }
+
+  /** Returns a program that cannot revert, with the gas of the random ones. */
+  reference(): UnusualTransaction {
+    return this.#content(empty, referenceProgram, 0n, programGas);
   }
 
   /** Returns a random transaction in one of the accepted forms. */
@@ -56,8 +65,9 @@ export class UnusualTransactions {
       [accepted.includes(form) ? weight : 0, () => this.of(form, draw)] as const;
     const types = (["legacy", "access list", "dynamic fee"] as const).filter((form) => accepted.includes(form));
     const envelope = types.length === 0 ? undefined : this.#envelope(draw.oneOf(types), draw);
+    const gasFactor = this.#costs.executionFactor.value;
     const program = () =>
-      generateProgram(draw, { depth: 2, steps: 2 + draw.below(8), oddEnding: 0.2, shared: this.#shared });
+      generateProgram(draw, { depth: 2, steps: 2 + draw.below(8), oddEnding: 0.2, shared: this.#shared, gasFactor });
     return draw.weighted<() => UnusualTransaction>([
       [70, () => this.#content(empty, program(), draw.oneOf([0n, 1_000n]), programGas, envelope)],
       [5, () => this.#content(empty, program(), 0n, draw.below(callGas), envelope)],
@@ -88,7 +98,11 @@ export class UnusualTransactions {
         );
       case "entire balance":
         // Only a legacy transaction to an address without code has a cost that is known in advance.
-        return { ...this.#content(draw.bytes(20), empty, 1_000n, 0, { type: 0 }), fromNewAccount: true };
+        return {
+          ...this.#content(draw.bytes(20), empty, 1_000n, 0, { type: 0 }),
+          gas: this.#costs.newAccount.value,
+          fromNewAccount: true,
+        };
       case "blob":
       case "blob with cell proofs":
         return {
@@ -131,10 +145,13 @@ export class UnusualTransactions {
       (sum, [, slots]) => sum + intrinsicGas.address + slots.length * intrinsicGas.slot,
       0,
     );
+    const baseGas = this.#costs.transfer.value;
     // A rollup charges gas for publishing data. A plain transfer, of about 110 bytes, shows how much.
-    const byteGas = intrinsicGas.byte + Math.ceil((this.#baseGas - transferGas) / 110);
+    const byteGas = intrinsicGas.byte + Math.ceil((baseGas - transferGas) / 110);
     const extras = (to.length === 0 ? intrinsicGas.creation : 0) + authorizations.length * intrinsicGas.authorization;
-    const gas = this.#baseGas + extras + listGas + data.length * byteGas + executionGas;
+    const required = baseGas + extras + listGas + data.length * byteGas;
+    const wanted = required + executionGas * this.#costs.executionFactor.value;
+    const gas = Math.max(required, Math.min(wanted, this.#chain.maxGas));
     return { to, data, value, gas, envelope };
   }
 }

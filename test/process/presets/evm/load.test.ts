@@ -28,8 +28,8 @@ describe.concurrent("the load of the evm preset", () => {
     const methods: string[] = [];
     network.intercept(({ method }, forward) => methods.push(method) && forward());
     const second = await network.connect();
-    // The one transaction checks the fee model.
-    expect(methods.filter((method) => method === "eth_sendRawTransaction")).toHaveLength(1);
+    // One transaction checks the fee model, and each operation has a trial.
+    expect(methods.filter((method) => method === "eth_sendRawTransaction")).toHaveLength(4);
     expect(failuresIn(await second.sendAll())).toEqual([]);
   });
 
@@ -75,7 +75,7 @@ describe.concurrent("an account recovers", () => {
     network.intercept((_, forward) => forward());
     const { transaction } = await send("transfer");
     expect(await network.chain.call("eth_getTransactionByHash", transaction)).toMatchObject({
-      nonce: "0x2",
+      nonce: "0x3",
       blockHash: expect.any(String),
     });
   });
@@ -119,7 +119,7 @@ describe.concurrent("an account recovers", () => {
     });
     expect(await send("transfer", 1_000)).toMatchObject({ code: "timeout" });
     expect(await send("transfer")).toMatchObject({ ok: true });
-    expect(await network.chain.call("eth_getTransactionCount", connector.ledger?.accounts[0], "latest")).toBe("0x3");
+    expect(await network.chain.call("eth_getTransactionCount", connector.ledger?.accounts[0], "latest")).toBe("0x4");
   });
 
   test("without reusing nonces when a member has restarted at an older block", async (context) => {
