@@ -1,15 +1,20 @@
 import type { Command } from "commander";
 import { systemCommands } from "./system-commands.ts";
 
+/** The commands that `--help` starts with. */
+export const firstSteps = `Get a report card for an example blockchain:
+  orrery new cometbft
+  orrery check cometbft.yaml`;
+
 /** The commands as `--help` lists them. Each group heading maps usage lines to descriptions. */
 export const commandGroups: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   "Get started:": {
-    "new [options] [system]": "create a project with an example experiment",
+    "new [options] [system]": "copy an example blockchain, experiment or study into a new or existing project",
     "doctor [options] [experiment...]": "check this machine and the cluster target",
+    "check [options] <experiment>": "get a report card: one verdict for each standard crash, partition and other fault",
   },
   "Run experiments:": {
     "run [options] <experiment...>": "deploy, run and judge an experiment (exit code 0 pass, 1 fail, 2 invalid)",
-    "check [options] <experiment>": "run the standard scenarios on an experiment's network, and print a report card",
     "rerun [options] <run>": "repeat a run with the same seed and cluster, and list what differs",
     "study [options] <file>": "run scenarios, sweep parameters, find the highest passing value, or search for faults",
     "bisect [options] <experiment>":
@@ -20,9 +25,9 @@ export const commandGroups: Readonly<Record<string, Readonly<Record<string, stri
   "Analyze results:": {
     "results [options] [experiment]": "list runs and their verdicts",
     "ui [options] [run]": "open the web UI: live runs, past runs and comparisons",
-    "report [options] <run>": "regenerate a run's summary and report from its raw results",
     "logs [options] <run>": "print a run's member logs, faults and exits in time order",
-    "sql [options] <run...>": "query raw results with DuckDB SQL (read-only)",
+    "sql [options] <run...>": "query blocks, halts, signers and other raw results with DuckDB SQL (read-only)",
+    "report [options] <run>": "regenerate a run's summary and report from its raw results",
     "compare [options] <runs...>":
       "compare runs with a baseline (exit code 0 pass, 1 regression, 2 invalid runs, 5 more runs needed)",
     "baseline <command>": "save and manage baselines for compare",
@@ -34,10 +39,10 @@ export const commandGroups: Readonly<Record<string, Readonly<Record<string, stri
     "pods [options] [pod]": "list the deployed pods and their problems, or print the logs of one",
     "exec [options] <member> [command...]": "open a shell with a member's volume, or run a command in its pod",
     "open [options] <page> [experiment]": "open a web page, a dashboard or a run's report, or forward <member>:<port>",
-    ...systemCommands,
     "save [options] <experiment> <file>": "save a network's volumes and keys to a file, which network.from starts from",
     "destroy [options] <experiment>": "destroy a network and its data; collected results are kept",
     "gc [options]": "list and delete expired and orphaned networks",
+    ...systemCommands,
   },
   "Manage clusters and images:": {
     "local <command>": "manage the embedded Kubernetes cluster",

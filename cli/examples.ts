@@ -3,13 +3,29 @@ import { join, relative, resolve } from "node:path";
 import { isStudy } from "../schema/study/study.ts";
 import { sourceRoot } from "../toolchain/source-root.ts";
 
-const readExample = (file: string): string => readFileSync(join(sourceRoot, "examples", file), "utf8");
+export const examplePath = (file: string): string => join(sourceRoot, "examples", file);
+
+const readExample = (file: string): string => readFileSync(examplePath(file), "utf8");
 
 /** The names of the example experiments and studies. Each built-in system has an example of the same name. */
 export const exampleNames = readdirSync(join(sourceRoot, "examples"))
   .filter((file) => file.endsWith(".yaml"))
   .map((file) => file.replace(/\.yaml$/, ""))
   .sort();
+
+/** Returns the names of the examples under their headings, chains first. */
+export function exampleGroups(): [heading: string, names: string[]][] {
+  const headingOf = (name: string): string => {
+    const text = readExample(`${name}.yaml`);
+    if (isStudy(text)) return "Studies";
+    return /^ {2}chain\b/m.test(text) ? "Chains" : "Built-in systems and other networks";
+  };
+  const groups = Object.groupBy(exampleNames, headingOf);
+  return ["Chains", "Studies", "Built-in systems and other networks"].map((heading) => [
+    heading,
+    groups[heading] ?? [],
+  ]);
+}
 
 export interface ExampleCopy {
   /** The contents of the files to write, by path. */

@@ -5,7 +5,7 @@ import { EnvironmentError, InputError, RunFailure } from "../schema/errors.ts";
 import { exitCodes } from "../schema/exit-codes.ts";
 import { fileError } from "../toolchain/file-errors.ts";
 import { disableGlobalProxy } from "../toolchain/proxy.ts";
-import { cliCommandNames, commandGroups, loadCommand } from "./command-list.ts";
+import { cliCommandNames, commandGroups, firstSteps, loadCommand } from "./command-list.ts";
 import { Interrupted, interruptSignals } from "./terminal/interrupt.ts";
 import { surviveClosedPipes } from "./terminal/pipes.ts";
 
@@ -15,7 +15,7 @@ const signals = interruptSignals();
 
 const program = new Command("orrery")
   .description(
-    "Describe a peer-to-peer network, its load and its faults in one file; run it on Kubernetes; get a verdict.",
+    `Test a blockchain or another peer-to-peer network under load and faults on Kubernetes, and get a verdict.\n\n${firstSteps}`,
   )
   .version(manifest.version)
   .configureHelp({ subcommandTerm: (command) => `${command.name()} ${command.usage()}` })

@@ -1,14 +1,14 @@
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { appendFile, mkdir, readFile, writeFile } from "node:fs/promises";
 import { dirname, join, relative, resolve } from "node:path";
-import { Command } from "commander";
+import { Command, Help } from "commander";
 import { z } from "zod";
-import { runnerProblems, workflowFiles } from "../../ci/workflow-files.ts";
+import { getsReportCard, runnerProblems, workflowFiles } from "../../ci/workflow-files.ts";
 import { fileInputError, InputError } from "../../schema/errors.ts";
 import { isStudy } from "../../schema/study/study.ts";
 import { starterSystem } from "../../schema/systems/index.ts";
 import { isInstalled, sourceRoot } from "../../toolchain/source-root.ts";
-import { type ExampleCopy, exampleCopy, exampleNames } from "../examples.ts";
+import { type ExampleCopy, exampleCopy, exampleGroups, exampleNames, examplePath } from "../examples.ts";
 import { packageFolder } from "../pulumi/project.ts";
 import { type CommonOptions, openSession } from "../terminal/session.ts";
 
@@ -24,15 +24,22 @@ const gitignoreEntries = [
   ...["local", "kind", "minikube"].map((target) => `stacks/Pulumi.*-${target}.yaml`),
 ];
 
+function examplesHelp(): string {
+  const list = (names: readonly string[]) => new Help().boxWrap(names.join(", "), 78).replaceAll(/^/gm, "  ");
+  return exampleGroups()
+    .map(([heading, names]) => `\n${heading}:\n${list(names)}`)
+    .join("\n");
+}
+
 /** `orrery new [system]`: creates an example experiment or study, and the project files that it needs. */
 export const command = new Command()
-  .argument(
-    "[system]",
-    `system under test, or example: ${exampleNames.join(", ")}; with --workflow, also an existing file`,
-    starterSystem,
+  .argument("[system]", "one of the examples below; with --workflow, also an existing file", starterSystem)
+  .option(
+    "--workflow",
+    "add GitHub workflows that run a chain's report card and the experiment, and preview pull requests",
   )
-  .option("--workflow", "add GitHub workflows that preview pull requests and run the experiment")
   .option("--json", "print the file names as JSON")
+  .addHelpText("after", examplesHelp)
   .action(async (system: string, options: NewOptions, { args }: Command) => {
     const { console } = openSession(options);
     const existing = options.workflow === true ? [system, `${system}.yaml`].find(isExperimentFile) : undefined;
@@ -45,8 +52,14 @@ export const command = new Command()
     const { files, reused }: ExampleCopy = existing === undefined ? exampleCopy(experiment) : { files: new Map() };
     // A workflow that ran only the default example would pass without testing the user's own network.
     const tested = [...new Set([...(args.length === 0 ? readdirSync(".").filter(isExperimentFile) : []), experiment])];
-    if (options.workflow === true)
-      for (const [file, text] of await workflowFiles(project, tested)) files.set(file, text);
+    const chains: string[] = [];
+    if (options.workflow === true) {
+      for (const file of tested) {
+        const source = files.has(resolve(file)) ? examplePath(file) : file;
+        if (await getsReportCard(source, (text) => console.warn(text))) chains.push(file);
+      }
+      for (const [file, text] of await workflowFiles(project, tested, chains)) files.set(file, text);
+    }
     requireFilesAbsent([...files.keys()]);
     const manifest = join(project, "package.json");
     const isNew = !existsSync(manifest);
@@ -58,6 +71,7 @@ export const command = new Command()
     const written = [...files.keys()].map((file) => relative(process.cwd(), file));
     if (await updateGitignore(join(project, ".gitignore"))) written.push(".gitignore");
     if (options.workflow === true) {
+      for (const file of chains) console.info(`orrery.yml publishes the report card of ${file}`);
       console.info(`orrery.yml runs ${tested.join(", ")}`);
       for (const problem of await runnerProblems(project)) console.warn(problem);
     }

@@ -18,15 +18,19 @@ interface SqlOptions extends ResultsOptions {
 
 /** Returns the help text. The tables depend on the registered checkers, so it is not built when the module loads. */
 const helpText = (): string => `
+Examples:
+  orrery sql my-chain --query halts
+  orrery sql my-chain/check --query report-card
+  orrery sql my-chain "SELECT member, max(final) FROM chain_heads GROUP BY ALL"
+
+Predefined queries:${Object.entries(namedQueries)
+  .map(([name, { description }]) => `\n  ${name.padEnd(20)}  ${description}`)
+  .join("")}
+
 Tables:${Object.entries(sqlTables())
   .map(([name, { columns }]) => `\n  ${name}(${columns.map((column) => column.name).join(", ")})`)
   .join("")}
 
-Predefined queries:${Object.entries(namedQueries)
-  .map(([name, { description }]) => `\n  ${name}  ${description}`)
-  .join("")}
-
-Example: orrery sql kv "SELECT operation, quantile_disc(latency_us, 0.99) FROM events GROUP BY ALL"
 What each column means: docs/reference/results-reference.md`;
 
 /** `orrery sql <run...> "<query>"`: queries raw results with SQL. */
@@ -49,6 +53,10 @@ export const command = new Command()
     const named = await Promise.all(runs.map((run) => foldersOf(results, run)));
     const folders = named.flatMap(({ runs: found }) => found);
     const studies = named.flatMap(({ study }) => study ?? []);
+    if (options.query === "report-card" && !named.some(({ isReportCard }) => isReportCard)) {
+      const fix = "Run `orrery check`, and name its card as <experiment>/check.";
+      throw fileInputError(runs.join(" "), "this query needs a report card.", fix);
+    }
     // Imported lazily, because the DuckDB library is large.
     const { ResultsDatabase } = await import("../../analysis/sql/database.ts");
     const database = await ResultsDatabase.open([...new Set(folders)], studies);
@@ -67,13 +75,13 @@ export const command = new Command()
 async function foldersOf(
   results: string,
   argument: string,
-): Promise<{ readonly runs: readonly string[]; readonly study?: string }> {
+): Promise<{ readonly runs: readonly string[]; readonly study?: string; readonly isReportCard?: boolean }> {
   const folder = await findStudy(results, argument);
   if (folder === undefined) return { runs: [await findRun(results, argument)] };
-  const { experiment, runs } = await readStudy(folder);
+  const { experiment, runs, scenarios } = await readStudy(folder);
   const valid = runs.filter(({ verdict }) => verdict !== "invalid");
   const present = valid.map(({ run }) => join(results, experiment, run)).filter((run) => existsSync(run));
-  return { runs: present, study: join(folder, studyTableFile) };
+  return { runs: present, study: join(folder, studyTableFile), isReportCard: scenarios !== undefined };
 }
 
 function parseArguments(

@@ -82,7 +82,7 @@ test("the GitHub Action and the workflows of a new project pass actionlint", { t
   const project = await mkdtemp(join(tmpdir(), "orrery-workflows-"));
   onTestFinished(() => rm(project, { recursive: true }));
   git(project, "init", "--quiet");
-  await execute(process.execPath, [resolve("cli/orrery.js"), "new", "--workflow"], { cwd: project });
+  await execute(process.execPath, [resolve("cli/orrery.js"), "new", "cometbft", "--workflow"], { cwd: project });
   await mkdir(join(project, "node_modules"));
   await symlink(resolve("."), join(project, "node_modules/orrery"));
   const folder = join(project, ".github/workflows");

@@ -41,7 +41,7 @@ export const judgeArchive = (file: string) => readArchive(file, judgeAgain);
 
 export const analyseCorpusRun = (name: string) => readArchive(archiveOf(name), analyseRun);
 
-async function readArchive<Result>(file: string, read: (folder: string) => Promise<Result>): Promise<Result> {
+export async function readArchive<Result>(file: string, read: (folder: string) => Promise<Result>): Promise<Result> {
   const folder = await mkdtemp(join(tmpdir(), "orrery-corpus-"));
   try {
     await extract({ file, cwd: folder, strict: true });

@@ -47,6 +47,7 @@ test("--workflow adds the preview workflow, and CI jobs that run the experiment 
   const { jobs } = parse(await readWorkflow("orrery.yml"));
   const step = { uses: "./node_modules/orrery", with: { files: "my?networks/mesh.yaml" } };
   expect([jobs["pull-request"].steps.at(-1), jobs.nightly.steps.at(-1)]).toMatchObject([step, step]);
+  expect(jobs).not.toHaveProperty("report-card");
   expect(orreryPackage.files).toEqual(expect.arrayContaining(["action.yml", "ci/*.yml"]));
 });
 
@@ -63,9 +64,30 @@ test.each([
     expect(code, stderr).toBe(0);
     const { jobs } = parse(await readFile(join(cwd, ".github/workflows/orrery.yml"), "utf8"));
     expect(jobs.nightly.steps.at(-1).with.files).toBe(files);
+    expect(jobs["report-card"].steps.at(-1).with.files).toBe("litecoin-card.yaml");
     expect(stderr).toMatch(/a source that a runner can reach.*need package-lock\.json/s);
   },
 );
+
+test("the workflow of a chain starts with its report card, and keeps a card that the user has edited", async () => {
+  const { code, stderr } = await orreryNew("cometbft", "--workflow");
+  expect(code, stderr).toBe(0);
+  const { jobs } = parse(await readFile(join(cwd, ".github/workflows/orrery.yml"), "utf8"));
+  expect(Object.keys(jobs)).toEqual(["report-card", "pull-request", "nightly"]);
+  const card = join(cwd, jobs["report-card"].steps.at(-1).with.files);
+  expect((await loadStudy(card)).vary.scenario).toEqual(expect.arrayContaining(["no-fault", "split", "wipe"]));
+  await writeFile(card, "skip: [wipe]\n", { flag: "a" });
+  await rm(join(cwd, ".github"), { recursive: true });
+  expect((await orreryNew("cometbft", "--workflow")).code).toBe(0);
+  expect((await loadStudy(card)).vary.scenario).not.toContain("wipe");
+});
+
+test("a chain with twins gets a workflow without a report card, and the reason", async () => {
+  const { code, stdout, stderr } = await orreryNew("quorum-twins", "--workflow");
+  expect(code, stderr).toBe(0);
+  expect(stderr).toMatch(/no report card for quorum-twins\.yaml.*all validators are honest/s);
+  expect(stdout).not.toContain("-card.yaml");
+});
 
 test("the CometBFT example needs at most 50 lines of YAML, 15 lines of script and no connector", async () => {
   const { stdout, stderr } = await orreryNew("cometbft");

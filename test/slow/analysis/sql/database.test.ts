@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { sqlTables } from "../../../../analysis/sql/columns.ts";
 import { ResultsDatabase } from "../../../../analysis/sql/database.ts";
+import { keramikQueries } from "../../../../analysis/sql/keramik-queries.ts";
 import { namedQueries, type QueryName } from "../../../../analysis/sql/queries.ts";
 import { analyseRun } from "../../../../analysis/summary.ts";
 import { InputError } from "../../../../schema/errors.ts";
@@ -144,7 +145,7 @@ describe("a query", () => {
 });
 
 describe("the named queries that reproduce Keramik's analysis notebook", () => {
-  test.each(Object.keys(namedQueries) as QueryName[])("include %s, which runs without an error", async (name) => {
+  test.each(Object.keys(keramikQueries) as QueryName[])("include %s, which runs without an error", async (name) => {
     const { folder } = await createRun(withOutage);
     const { rows } = await (await openDatabase(folder)).query(namedQueries[name].sql);
     expect(rows.length > 0).toBe(name !== "keramik-replication");

@@ -1,13 +1,19 @@
-import { expect, test } from "vitest";
+import { mkdir } from "node:fs/promises";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
 import { toLoadedRun } from "../../../../analysis/compare/runs.ts";
+import { ResultsDatabase } from "../../../../analysis/sql/database.ts";
+import { namedQueries } from "../../../../analysis/sql/queries.ts";
+import { studyTableFile } from "../../../../analysis/study/folders.ts";
 import { studyText } from "../../../../analysis/study/outcome.ts";
 import { renderStudy } from "../../../../analysis/study/page.ts";
 import { reportCardSuite } from "../../../../analysis/study/report-card-formats.ts";
-import { renderStudyMarkdown } from "../../../../analysis/study/reports.ts";
+import { renderStudyMarkdown, writeStudyReports } from "../../../../analysis/study/reports.ts";
 import { scenarioDetailsOf } from "../../../../analysis/study/scenario-details.ts";
 import { assembledImage } from "../../../../schema/images/assembled-image.ts";
 import { folderImage } from "../../../../schema/images/folder-image.ts";
 import { type StudyRun, studyRecordSchema, studyRecordVersion } from "../../../../schema/study/record.ts";
+import { temporaryFolder } from "../../../support/results/analysed-run.ts";
 import { analyseCorpusRun } from "../../../support/verdicts/corpus.ts";
 
 /** Returns a real run as that of a scenario, optionally with another image in all containers. */
@@ -49,6 +55,22 @@ const cardOf = (runs: StudyRun[], haltMetric = "finality_gap") =>
 const baseline = await runOf("no-fault", "card-cometbft/no-fault", "example/node:v1.2");
 const downtime = await runOf("long-downtime", "card-cometbft/long-downtime", "example/node:v1.2");
 const lossy = await runOf("restart-all", "liveness/cometbft-heartbeat");
+
+test("the query report-card has the verdict, the longest halt and the losses of each run", async () => {
+  const folder = await temporaryFolder();
+  await mkdir(folder, { recursive: true });
+  await writeStudyReports(folder, { ...cardOf([lossy]), vary: { scenario: ["restart-all"] } });
+  const database = await ResultsDatabase.open([], [join(folder, studyTableFile)]);
+  onTestFinished(() => database.close());
+  const { columns, rows } = await database.query(namedQueries["report-card"].sql);
+  expect(Object.fromEntries(columns.map((name, at) => [name, rows[0]?.[at]]))).toMatchObject({
+    scenario: "restart-all",
+    run: lossy.run,
+    verdict: lossy.verdict,
+    finality_gap: expect.any(Number),
+    lost_transactions: 5,
+  });
+});
 
 test("every format of a card has the program, the load, the block time, and the duration and losses of a fault", () => {
   const card = cardOf([baseline, lossy]);
