@@ -48,6 +48,7 @@ export function judge(run: JudgedRun, settings: NonNullable<RunSpec["state"]>): 
   }
   if ("state" in held) warnings.push(...constantStateWarnings(observed));
   if ("balances" in held) warnings.push(...priceWarnings(observed));
+  warnings.push(...costWarnings(observed));
   const { rejectedForms = [] } = observed;
   const usage = measureBlockUsage(observed, run);
   const all = [...answers.comparisons, ...observed.comparisons];
@@ -91,6 +92,12 @@ function priceWarnings({ pricesAboveHeader }: StateObservations): EvidenceGap[] 
     },
   ];
 }
+
+const costWarnings = ({ costIncreases = [] }: StateObservations): EvidenceGap[] =>
+  costIncreases.map((increase) => ({
+    text: `The load had to raise ${increase} during the run.`,
+    fix: "That is normal in a fee market. Otherwise, check whether an upgrade or a member's settings have changed the costs.",
+  }));
 
 /** Explains why the expected state does not cover the load. */
 function ledgerGap(

@@ -32,7 +32,7 @@ const finishPollMs = 100;
 const maxRounds = 300;
 
 type Worker = Pick<DriverWorker, "spec" | "clock" | "startUs" | "stop" | "over" | "status"> & {
-  readonly connector: Pick<LedgerConnector, "ledger" | "stateRules" | "chainTraits">;
+  readonly connector: Pick<LedgerConnector, "ledger" | "stateRules" | "chainTraits" | "costIncreases">;
 };
 type Settings = NonNullable<RunSpec["state"]>;
 
@@ -117,7 +117,10 @@ class StateRecorder implements BuiltInRecorder {
     await Promise.race([Promise.all(this.#loops), this.#sleep(finishLimitMs, idle.signal)]);
     idle.abort();
     const differences = [...(this.#divergence?.differences ?? []), ...this.#observed.differences];
-    return { observations: structuredClone({ ...this.#observed, differences }) };
+    const costIncreases = this.#worker.connector.costIncreases?.();
+    return {
+      observations: structuredClone({ ...this.#observed, differences, ...(costIncreases && { costIncreases }) }),
+    };
   }
 
   #compareWholeAnswers(blocks: PresetBlockReader): void {

@@ -65,6 +65,20 @@ export class Costs {
     return Math.min(this.#limits.get(operation)?.current ?? unmeasured, this.blockGas);
   }
 
+  /** Returns the number of messages whose unmeasured limit fits into a share of a block. */
+  messagesWithin(blockShare: number): number {
+    return Math.floor((blockShare * this.blockGas - unmeasuredGas.base) / unmeasuredGas.perMessage);
+  }
+
+  /** Describes the gas limits that have risen since their trials, and the price if it differs from an earlier one. */
+  increasesSince(earlier: Price): string[] {
+    const [from, to] = [earlier, this.#price].map(({ perGas, denom }) => `${perGas}${denom}`);
+    const limits = [...this.#limits]
+      .filter(([, { first, current }]) => current > first)
+      .map(([operation, { first, current }]) => `the gas limit of ${operation} from ${first} to ${current}`);
+    return from === to ? limits : [`the gas price from ${from} to ${to}`, ...limits];
+  }
+
   /** Returns the limit to try after one that was too low, or undefined if there is none. */
   higherGas(operation: string | undefined, messages: number, gas: number): number | undefined {
     const first = this.#limits.get(operation)?.first ?? this.gasFor(undefined, messages);
@@ -87,7 +101,7 @@ export class Costs {
     return gasPrice > 0 || denom === undefined || perGas > maxGasPrice ? undefined : { perGas, denom };
   }
 
-  /** Keeps the limit and the price of a transaction that succeeded for later transactions. */
+  /** Keeps the limit and the price of a transaction that was accepted for later transactions. */
   confirm(operation: string | undefined, gas: number, price: Price): void {
     const limit = this.#limits.get(operation);
     if (limit !== undefined) limit.current = Math.max(limit.current, gas);

@@ -15,6 +15,8 @@ import { queriesOf, readAccount } from "./queries.ts";
 
 /** A transaction that is in no block after this time is sent again, because a restart empties the mempool. */
 const resendMs = 5_000;
+/** After this number of blocks, a node may have evicted a transaction that it still knows. */
+const evictionBlocks = 3;
 
 /** The fields of a transaction that depend neither on its account nor on the chain's identity. */
 type Offer = Pick<SignedFields, "messages" | "memo" | "gas" | "fee">;
@@ -25,6 +27,8 @@ export interface DeliveryResult {
   readonly executed?: ExecutedTransaction;
   /** The result of `CheckTx`, if that rejected the transaction. */
   readonly rejection?: CheckResult;
+  /** True if the time ran out after a node had accepted the transaction. */
+  readonly isPending?: boolean;
 }
 
 /** Returns the sequence that a node expects, if it has rejected a transaction for its sequence. */
@@ -41,6 +45,9 @@ interface Signed {
   readonly rejectedBy: Set<CosmosNode>;
   /** Once a node may have the transaction, it never gets another sequence, because both could be executed. */
   mayBeKnown: boolean;
+  wasAccepted: boolean;
+  /** The height of the chain when the latest version was signed. */
+  height: number;
 }
 
 /** The way of an operation's transaction into a block. */
@@ -62,12 +69,13 @@ export class Delivery {
     this.#context = context;
   }
 
-  /** Signs a transaction, and sends it until it is in a block or is rejected. A further call continues at the same node. */
+  /**
+   * Signs a transaction, and sends it until it is in a block or is rejected. A further call replaces the offer, and
+   * continues at the same node. Call {@link forget} after the last one.
+   */
   async run(offer: Offer): Promise<DeliveryResult> {
-    return await this.#send(offer).finally(() => this.#forget());
-  }
-
-  async #send(offer: Offer): Promise<DeliveryResult> {
+    if (this.#signed?.mayBeKnown) await this.#addVersion(offer, this.#signed);
+    else this.forget();
     // A node can be one block behind the one that reported the account's last transaction.
     let mayLag = true;
     while (this.#context.remainingMs() > 0) {
@@ -79,15 +87,14 @@ export class Delivery {
       const executed = await this.#awaitBlock(retryMs);
       if (executed !== undefined) return executed;
     }
-    const { code, message } = this.#problem;
+    const isPending = this.#signed?.wasAccepted === true;
     const { problem } = this.#chain.feed;
-    const isUnread = code === "timeout" && this.#signed?.mayBeKnown && problem !== undefined;
-    return {
-      outcome: this.#outcome({ code, message: isUnread ? `${message} that could be read; ${problem}` : message }),
-    };
+    if (isPending && problem !== undefined)
+      this.#problem.message = `the transaction reached no block that could be read; ${problem}`;
+    return { outcome: this.#outcome(this.#problem), isPending };
   }
 
-  #forget(): void {
+  forget(): void {
     for (const { transaction } of this.#signed?.versions ?? []) this.#chain.feed.forget(transaction);
     this.#signed = undefined;
   }
@@ -119,11 +126,13 @@ export class Delivery {
   }
 
   async #handle(check: BroadcastResult, signed: Signed, offer: Offer): Promise<DeliveryResult | "again" | "behind"> {
-    // With `keep-invalid-txs-in-cache`, a node also knows the transactions that it has rejected. Only other bytes
-    // are checked again.
-    if (check.isKnown && (signed.rejectedBy.has(this.#node) || !signed.mayBeKnown)) {
-      await this.#addVersion(offer, signed);
-      return "again";
+    // With `keep-invalid-txs-in-cache`, a node also knows the transactions that it has rejected or evicted. Only
+    // other bytes are checked again.
+    const mayBeEvicted = this.#chain.feed.height >= signed.height + evictionBlocks;
+    if (check.isKnown && (signed.rejectedBy.has(this.#node) || !signed.mayBeKnown || mayBeEvicted)) {
+      const executed = await this.#awaitBlock(retryMs);
+      if (executed === undefined) await this.#addVersion(offer, signed);
+      return executed ?? "again";
     }
     const expected = expectedSequenceIn(check);
     const hasOtherVersion = signed.mayBeKnown && signed.versions.length > 1 && expected === signed.sequence + 1;
@@ -131,6 +140,7 @@ export class Delivery {
     else signed.rejectedBy.delete(this.#node);
     if (check.code === 0 || hasOtherVersion) {
       signed.mayBeKnown = true;
+      signed.wasAccepted = true;
       this.#problem = { code: "timeout", message: "the transaction passed CheckTx, but reached no block" };
       return (await this.#awaitBlock(resendMs)) ?? "again";
     }
@@ -149,21 +159,30 @@ export class Delivery {
   }
 
   async #sign(offer: Offer, sequence: number): Promise<Signed> {
-    const signed: Signed = { sequence, versions: [], rejectedBy: new Set(), mayBeKnown: false };
-    this.#forget();
+    const signed: Signed = {
+      sequence,
+      versions: [],
+      rejectedBy: new Set(),
+      mayBeKnown: false,
+      wasAccepted: false,
+      height: 0,
+    };
+    this.forget();
     await this.#addVersion(offer, signed);
     this.#signed = signed;
     return signed;
   }
 
   /** Each version has one unit of gas less than the previous one. */
-  async #addVersion(offer: Offer, { sequence, versions, rejectedBy }: Signed): Promise<void> {
+  async #addVersion(offer: Offer, signed: Signed): Promise<void> {
+    const { sequence, versions } = signed;
     const { chainId, feed } = this.#chain;
     const accountNumber = this.#account.state?.accountNumber ?? 0n;
     const gas = offer.gas - versions.length;
     const transaction = await this.#account.sign({ ...offer, gas, chainId, accountNumber, sequence });
     versions.push({ transaction, executed: feed.watch(transaction) });
-    rejectedBy.clear();
+    signed.rejectedBy.clear();
+    signed.height = feed.height;
   }
 
   async #awaitBlock(limitMs: number): Promise<DeliveryResult | undefined> {
@@ -172,6 +191,7 @@ export class Delivery {
     if (signed === undefined) return await sleep(waitMs);
     const executed = await within(waitMs, Promise.race(signed.versions.map((version) => version.executed)));
     if (executed === undefined) return undefined;
+    this.forget();
     const { state } = this.#account;
     this.#account.height = executed.height;
     if (state !== undefined && hasUsedSequence(executed)) state.sequence = signed.sequence + 1;

@@ -57,15 +57,19 @@ export async function connectCosmos(load: PresetLoad): Promise<LedgerConnector> 
       read: (request) =>
         chain.nodes.read(deadline, (node) => request(queriesOf(node, Math.max(account.height, chain.feed.height - 1)))),
     });
-    const runTrial = <Result>(trial: (draw: Draw, deadline: Deadline) => Promise<Result>): Promise<Result> => {
-      const deadline = deadlineIn(startLimitMs);
+    const runTrial = <Result>(
+      trial: (draw: Draw, deadline: Deadline) => Promise<Result>,
+      limitMs = startLimitMs,
+    ): Promise<Result> => {
+      const deadline = deadlineIn(limitMs);
       return trial(drawFor(first, seededRandom(load.spec.seed, chain.feed.height), deadline), deadline);
     };
     await runTrial(trySend);
-    if (load.operations.includes("stake")) await runTrial(tryStake);
+    if (load.operations.includes("stake")) await runTrial(tryStake, 2 * startLimitMs);
     const rejected = load.operations.includes("unusual")
       ? await runTrial(findRejectedForms)
       : new Map<string, string>();
+    const trialPrice = chain.costs.price;
     const forms = unusualForms.filter((form) => !rejected.has(form));
     await requireFeeFunds(chain, first, gasPerAccount(chain, load.spec, load.operations, all.length));
     await Promise.all(operators.map(({ account }) => requireFeeFunds(chain, account)));
@@ -89,6 +93,7 @@ export async function connectCosmos(load: PresetLoad): Promise<LedgerConnector> 
       ),
       stateRules: cosmosStateRules(load.call, all, chain.sendDenom),
       chainTraits: { rejectedForms: [...rejected].map(([form, error]) => `${form} (${error})`) },
+      costIncreases: () => chain.costs.increasesSince(trialPrice),
       close: async () => closed.abort(),
     };
   } catch (error) {

@@ -2,7 +2,7 @@ import type { Any } from "cosmjs-types/google/protobuf/any";
 import type { Deadline } from "../../workloads/core/deadline.ts";
 import type { Account } from "./account.ts";
 import type { Chain } from "./chain.ts";
-import { feeOf, isOutOfGas, refusesFee } from "./costs.ts";
+import { type Costs, feeOf, isOutOfGas, refusesFee } from "./costs.ts";
 import { Delivery, type DeliveryResult } from "./delivery.ts";
 
 export interface Content {
@@ -32,13 +32,16 @@ export async function submit(
   content: Content,
   context: SendContext,
 ): Promise<Submission> {
-  const { costs } = chain;
-  const { messages, memo = "", operation, scarceGas } = content;
   const nodes = chain.nodes
     .inTurn()
     .filter(({ endpoint }) => endpoint.ordinal === (context.endpoint ?? endpoint.ordinal));
   if (nodes.length === 0) throw new Error(`pod ${context.endpoint} receives no transactions`);
   const delivery = new Delivery(chain, account, nodes, context);
+  return await offerUntilAccepted(delivery, chain.costs, content).finally(() => delivery.forget());
+}
+
+async function offerUntilAccepted(delivery: Delivery, costs: Costs, content: Content): Promise<Submission> {
+  const { messages, memo = "", operation, scarceGas } = content;
   const higherGas = (tried: number, { executed }: DeliveryResult): number | undefined => {
     if (scarceGas === undefined) return costs.higherGas(operation, messages.length, tried);
     return executed === undefined ? Math.ceil(1.1 * tried) : undefined;
@@ -50,7 +53,7 @@ export async function submit(
   for (;;) {
     const result = await delivery.run({ messages, memo, gas, fee: feeOf(gas, price) });
     const answer = result.executed ?? result.rejection;
-    if (result.outcome.ok) costs.confirm(operation, gas, price);
+    if (result.outcome.ok || result.isPending) costs.confirm(operation, gas, price);
     if (result.outcome.ok || answer === undefined) return result;
     if (refusesFee(answer)) feeError ??= answer.log;
     const nextGas = isOutOfGas(answer) ? higherGas(gas, result) : undefined;

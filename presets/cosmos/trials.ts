@@ -2,6 +2,7 @@
  * Tries each operation before the load, to find its gas and its fee. During the load, a wrong description of the chain
  * could not be distinguished from a broken chain.
  */
+
 import { log } from "../../nodes/shared/log.ts";
 import { messageOf } from "../../schema/errors.ts";
 import { type Deadline, deadlineIn } from "../../workloads/core/deadline.ts";
@@ -11,10 +12,14 @@ import { feeOf, isMessageError, isOutOfGas } from "./costs.ts";
 import { expectedSequenceIn } from "./delivery.ts";
 import { type Draw, smallSend } from "./draw.ts";
 import { coin, delegate, redelegate, undelegate } from "./messages.ts";
+import type { CheckResult, CosmosNode } from "./node.ts";
 import { queriesOf, readAccount } from "./queries.ts";
 import { type Content, type Submission, submit } from "./sender.ts";
 import { drawStakeMessage, readPosition } from "./staking.ts";
 import { trialOfForm, unusualForms } from "./unusual.ts";
+
+/** A later staking message can need more gas than its trial, because it pays out the rewards of more delegations. */
+const rewardsMargin = 1.25;
 
 /** Without the results of blocks, no transaction would ever be seen to succeed. */
 export async function requireBlockResults({ nodes, feed }: Chain): Promise<void> {
@@ -55,7 +60,7 @@ export async function trySend(draw: Draw, deadline: Deadline): Promise<void> {
   const fix = "Check that network.chain.sendDenom may be sent, and that the chain accepts secp256k1 accounts";
   const { outcome, executed } = submission;
   // A chain that has accepted the transaction is described correctly. The run judges whether it is too slow.
-  const isPending = outcome.code === "timeout" && chain.feed.problem === undefined;
+  const isPending = submission.isPending && chain.feed.problem === undefined;
   if (outcome.ok) chain.costs.measure("send", executed?.gas_used ?? 0);
   else if (isPending) log("warn", "the trial send reached no block, so its gas is unknown");
   else throw refusalOf(chain, "send", submission, fix);
@@ -79,27 +84,43 @@ export async function tryStake(draw: Draw, deadline: Deadline): Promise<void> {
     undelegate(account, from, amount(200n)),
     ...pairs.slice(0, 1).map(({ to }) => redelegate(account, from, to, amount(200n))),
   ];
-  const submission = await submit(chain, account, { messages }, deadline);
-  const fix = "Check network.chain.denom. If the chain does not allow these messages, remove the operation stake";
-  if (!submission.outcome.ok) throw refusalOf(chain, "that delegates, undelegates and redelegates", submission, fix);
-  // A single message needs less, even if it also pays out rewards.
-  chain.costs.measure("stake", submission.executed?.gas_used ?? 0);
+  const fix = "Check network.chain.denom. If the chain does not allow this message, remove the operation stake";
+  let gasUsed = 0;
+  for (const message of messages) {
+    const submission = await submit(chain, account, { messages: [message] }, deadline);
+    if (!submission.outcome.ok) throw refusalOf(chain, `of ${message.typeUrl.split(".").at(-1)}`, submission, fix);
+    gasUsed = Math.max(gasUsed, submission.executed?.gas_used ?? 0);
+  }
+  chain.costs.measure("stake", rewardsMargin * gasUsed);
 }
 
-/** Executes a transaction at one node without changing the chain. */
-function simulate({ chain, account }: Draw, { messages, memo = "" }: Content, deadline: Deadline) {
-  const { chainId, costs, nodes } = chain;
+/** Executes a transaction at a node without changing the chain. */
+async function simulate({ chain, account }: Draw, { messages, memo = "" }: Content, node: CosmosNode) {
+  const { chainId, costs } = chain;
   const gas = costs.gasFor(undefined, messages.length);
-  return nodes.read(deadline, async (node) => {
-    const state = await readAccount(queriesOf(node), account.address);
-    const fields = { ...state, messages, memo, gas, fee: feeOf(gas, costs.price), chainId };
-    const result = await node.simulate(await account.sign(fields));
-    // A simulation starts from the state after the transactions in the node's mempool.
-    const sequence = expectedSequenceIn(result);
-    const last = sequence === undefined ? result : await node.simulate(await account.sign({ ...fields, sequence }));
-    if (expectedSequenceIn(last) !== undefined) throw new Error(last.log);
-    return last;
-  });
+  const state = await readAccount(queriesOf(node), account.address);
+  const fields = { ...state, messages, memo, gas, fee: feeOf(gas, costs.price), chainId };
+  const result = await node.simulate(await account.sign(fields));
+  // A simulation starts from the state after the transactions in the node's mempool.
+  const sequence = expectedSequenceIn(result);
+  const last = sequence === undefined ? result : await node.simulate(await account.sign({ ...fields, sequence }));
+  if (expectedSequenceIn(last) !== undefined) throw new Error(last.log);
+  return last;
+}
+
+/** Returns the chain's error if it rejects a form. A form about which the nodes disagree is kept, because it may split the chain. */
+async function rejectionOf(form: string, draw: Draw, deadline: Deadline): Promise<string | undefined> {
+  const { nodes } = draw.chain;
+  const { content, mustSucceed } = await trialOfForm(form, draw);
+  const isWorthSending = (result: CheckResult): boolean =>
+    result.code === 0 ||
+    isOutOfGas(result) ||
+    /\bpanic\b/.test(result.log) ||
+    (isMessageError(result.log) && !mustSucceed);
+  const first = await nodes.read(deadline, (node) => simulate(draw, content, node));
+  if (isWorthSending(first)) return undefined;
+  const all = await Promise.allSettled(nodes.all.map((node) => simulate(draw, content, node)));
+  return all.some((one) => one.status === "fulfilled" && isWorthSending(one.value)) ? undefined : first.log;
 }
 
 /**
@@ -108,13 +129,12 @@ function simulate({ chain, account }: Draw, { messages, memo = "" }: Content, de
  */
 export async function findRejectedForms(draw: Draw, deadline: Deadline): Promise<Map<string, string>> {
   const rejected = new Map<string, string>();
+  const plain = await draw.chain.nodes.read(deadline, (node) => simulate(draw, { messages: [smallSend(draw)] }, node));
   // A chain that cannot simulate a plain send reveals nothing about the forms.
-  if ((await simulate(draw, { messages: [smallSend(draw)] }, deadline)).code !== 0) return rejected;
+  if (plain.code !== 0) return rejected;
   for (const form of unusualForms) {
-    const { content, mustSucceed } = await trialOfForm(form, draw);
-    const result = await simulate(draw, content, deadline);
-    const reachesBlock = isMessageError(result.log) || isOutOfGas(result) || /\bpanic\b/.test(result.log);
-    if (result.code !== 0 && (mustSucceed || !reachesBlock)) rejected.set(form, result.log.slice(0, 200));
+    const error = await rejectionOf(form, draw, deadline);
+    if (error !== undefined) rejected.set(form, error.slice(0, 200));
   }
   if (rejected.size < unusualForms.length) return rejected;
   throw new Error(`the chain accepts no form of unusual: ${[...rejected.values()][0]}. Remove that operation.`);

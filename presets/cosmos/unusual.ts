@@ -104,8 +104,7 @@ function tooLittleGas(draw: Draw): Content {
 }
 
 function manyMessages(draw: Draw): Content {
-  const { costs } = draw.chain;
-  const fitting = Math.floor((maxBlockShare * costs.blockGas) / costs.gasFor("send"));
+  const fitting = draw.chain.costs.messagesWithin(maxBlockShare);
   const limit = Math.max(2, Math.min(maxMessages, fitting));
   return { messages: Array.from({ length: 2 + draw.random.below(limit - 1) }, () => smallSend(draw)) };
 }

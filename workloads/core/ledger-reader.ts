@@ -98,6 +98,8 @@ export interface LedgerConnector extends Connector {
   /** Returns the keys that the first sampled writes of a run use. A saved network keeps their values. */
   sampledKeys?(count: number): string[];
   readonly stateRules?: BuiltInStateRules;
+  /** Describes the fees and gas limits that the load has had to raise since its trials. */
+  costIncreases?(): string[];
   /** What the connector learned about the chain before the load. */
   readonly chainTraits?: {
     /** Describes a transaction whose cost differed from its receipt at all members. */

@@ -27,15 +27,15 @@ export const memberValidator = (prefix: string): Validator =>
     status: BondStatus.BOND_STATUS_BONDED,
   });
 
-/** A chain with one node. Its transactions change no state except the sequence. Tests of the load need fake timers. */
+/** A chain with one validator. Its transactions change no state except the sequence. Tests of the load need fake timers. */
 export class CosmosApplication extends CosmosStub {
   validators = [memberValidator("cosmosvaloper")];
   params = Params.fromPartial({ maxValidators: 100, maxEntries: 7, minCommissionRate: "0" });
   balanceOf: (request: QueryBalanceRequest) => bigint = () => 10n ** 24n;
   override gasPerMessage = 80_000;
 
-  constructor() {
-    super(1);
+  constructor(size = 1) {
+    super(size);
     for (const list of ["DelegatorDelegations", "DelegatorUnbondingDelegations", "Redelegations", "Validator"])
       this.queries[list] = () => ({ finish: () => new Uint8Array() });
     this.queries.Validators = () => QueryValidatorsResponse.encode({ validators: this.validators });
@@ -83,7 +83,11 @@ export class CosmosApplication extends CosmosStub {
       }
       return outcomes.filter(({ ok }) => !ok);
     };
-    return { perform, rejectedForms: connector.chainTraits?.rejectedForms };
+    return {
+      perform,
+      costIncreases: () => connector.costIncreases?.(),
+      rejectedForms: connector.chainTraits?.rejectedForms,
+    };
   }
 
   /** Advances the time and makes blocks until a promise is settled. */

@@ -48,7 +48,7 @@ export class CosmosStub {
   /** The checks that keep a transaction out of the mempool. */
   admit: (transaction: Tx) => StubError | undefined = () => undefined;
   /** The error of a simulated transaction that was admitted. */
-  simulate: (transaction: Tx) => StubError | undefined = () => undefined;
+  simulate: (transaction: Tx, ordinal: number) => StubError | undefined = () => undefined;
 
   constructor(size: number) {
     this.endpoints = Array.from({ length: size }, (_, ordinal) => ({
@@ -82,7 +82,7 @@ export class CosmosStub {
       return { node_info: { network: "stub" }, sync_info: { latest_block_height: String(height), catching_up: false } };
     if (method === "broadcast_tx_sync") return this.#check(node, Object(params).tx, sequence);
     if (method in this.errors) throw new RpcError(-32603, `${method}: Internal error`, this.errors[method]);
-    if (method === "abci_query") return { response: this.#query(Object(params), BigInt(sequence)) };
+    if (method === "abci_query") return { response: this.#query(Object(params), BigInt(sequence), ordinal) };
     if (method === "consensus_params") return { consensus_params: { block: { max_gas: String(this.maxGas) } } };
     if (method === "validators") {
       const validators = Object.entries(this.seats).map(([address, voting_power]) => ({ address, voting_power }));
@@ -112,9 +112,10 @@ export class CosmosStub {
     return this.gasPerMessage * (decode(transaction).body?.messages.length ?? 0);
   }
 
-  #query({ path, data }: { readonly path: string; readonly data: string }, sequence: bigint) {
+  #query({ path, data }: { readonly path: string; readonly data: string }, sequence: bigint, ordinal: number) {
     const request = Buffer.from(data, "hex");
-    if (path === "/app/simulate") return this.admit(Tx.decode(request)) ?? this.simulate(Tx.decode(request)) ?? {};
+    if (path === "/app/simulate")
+      return this.admit(Tx.decode(request)) ?? this.simulate(Tx.decode(request), ordinal) ?? {};
     const method = this.queries[path.split("/").at(-1) ?? ""];
     if (method === undefined) return { code: 6, log: "unknown query path: unknown request" };
     try {

@@ -13,7 +13,7 @@ export interface VersionContext extends Pick<FaultContext, "spec" | "now" | "ove
 export type UpgradedMember = MutableEvidence["members"][number];
 
 /** An upgrade in progress. */
-export interface ActiveUpgrade extends VersionContext, Pick<FaultContext, "save"> {
+export interface ActiveUpgrade extends VersionContext, Pick<FaultContext, "save" | "lasting"> {
   readonly planned: PlannedUpgrade;
   readonly evidence: MutableEvidence;
   readonly outgrown: IncompatibleVersions;

@@ -120,12 +120,15 @@ async function replacePod(upgrade: ActiveUpgrade, member: UpgradedMember): Promi
 async function prepareKill(upgrade: ActiveUpgrade, pod: Pod): Promise<void> {
   const { spec, kubernetes, planned, evidence } = upgrade;
   if (!upgradedContainer(planned, pod)?.isRunning) return;
+  const dead = Promise.withResolvers<void>();
+  await upgrade.lasting?.get(pod.uid)?.(pod, dead.promise);
   const stopped = Promise.withResolvers<undefined>();
-  const options = { onOutput: () => stopped.resolve(undefined), limitMs: crashTimeoutMs(planned.pods.length) };
-  const failed = await Promise.race([
-    stopped.promise,
-    kubernetes.exec(spec.pods.namespace, pod.name, crashCommand, options),
-  ]);
+  const onOutput = (text: string): void => {
+    if (/^stopped \d/m.test(text)) stopped.resolve(undefined);
+  };
+  const options = { onOutput, limitMs: crashTimeoutMs(planned.pods.length) };
+  const script = kubernetes.exec(spec.pods.namespace, pod.name, crashCommand, options).finally(dead.resolve);
+  const failed = await Promise.race([stopped.promise, script]);
   if (failed !== undefined) throw new Error(`the old version could not be killed: ${formatExecResult(failed)}`);
   addObservation(evidence, upgrade, `the old version of ${pod.name} is being killed`);
 }

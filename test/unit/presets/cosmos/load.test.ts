@@ -47,10 +47,12 @@ describe("fees", () => {
     expect(priceOf(lastTransaction(), denom)).toBeLessThan(2 * price);
   });
 
-  test("the load follows a price that rises during the run", async () => {
-    const { perform } = await chain.connect("send");
+  test("the load follows a price that rises during the run, and reports it", async () => {
+    const { perform, costIncreases } = await chain.connect("send");
+    expect(costIncreases()).toEqual([]);
     demand(5, "stake");
     expect(await perform()).toEqual([]);
+    expect(costIncreases()).toEqual(["the gas price from 0stake to 6.5536stake"]);
   });
 
   test("a fixed price that is too low is refused with the chain's error", async () => {
@@ -99,6 +101,12 @@ describe("gas", () => {
     expect(await perform()).toMatchObject([{ code: "execution_failed" }]);
   });
 
+  test("stake works if a block has room for only one message", async () => {
+    chain.maxGas = 150_000;
+    expect(await (await chain.connect("stake")).perform()).toEqual([]);
+    expect(gasLimitOf(lastTransaction())).toBe(120_000);
+  });
+
   test("all unusual transactions fit into a small block", async () => {
     chain.maxGas = 1_000_000;
     expect(await (await chain.connect("unusual")).perform(25)).toEqual([]);
@@ -140,6 +148,18 @@ test("a candidate names its delegator, and has the chain's minimum commission", 
     delegatorAddress: expect.stringMatching(/^cosmos1/),
     commission: { rate: chain.params.minCommissionRate },
   });
+});
+
+test.each([0, 1])("a form that only member %i rejects is kept", async (member) => {
+  chain = new CosmosApplication(2);
+  chain.simulate = ({ body }, ordinal) =>
+    body?.memo !== "" && ordinal === member ? { code: 4, log: "no" } : undefined;
+  expect((await chain.connect("unusual")).rejectedForms).toEqual([]);
+});
+
+test("a chain that accepts the trial send but has halted is left for the run to judge", async () => {
+  chain.commit = () => {};
+  expect(await (await chain.connect("send")).perform()).toMatchObject([{ code: "timeout" }]);
 });
 
 test("forms that the chain does not accept are named and not sent, but forms that fail in a block are kept", async () => {

@@ -114,6 +114,25 @@ test("the outcome names the version of a transaction that was executed, even if 
   expect(stub.blocks.flat()).toHaveLength(2);
 });
 
+test("a transaction that a node has evicted, but still knows, is sent in another version", async () => {
+  const { stub, sendWith, commit } = await setUp(1);
+  const evict = () => {
+    for (const node of stub.nodes) node.invalid = new Set(node.mempool.splice(0));
+    stub.blocks.push([], [], []);
+  };
+  expect(await sendWith([evict, commit])).toMatchObject({ ok: true });
+});
+
+test("a transaction whose fee is raised after a node has accepted it is executed only once", async () => {
+  const { stub, sendWith, commit } = await setUp(2);
+  const demandFee = () => {
+    for (const node of stub.nodes) node.isDown = node.mempool.length > 0;
+    stub.admit = () => ({ code: 13, codespace: "sdk", log: "insufficient fee" });
+  };
+  expect(await sendWith([demandFee, () => {}, commit])).toMatchObject({ ok: true });
+  expect(stub.blocks.flat()).toHaveLength(1);
+});
+
 test("a timeout names the error that keeps the blocks from being read", async () => {
   const { stub, sendWith, commit } = await setUp(1);
   stub.errors.block_results = "the database is closed";
