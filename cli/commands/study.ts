@@ -6,7 +6,7 @@ import { openSession, setOption } from "../terminal/session.ts";
 
 /** `orrery study <file>`: runs an experiment many times with different parameter values. */
 export const command = studyCommand()
-  .argument("<file>", "study file, such as examples/study-kv.yaml")
+  .argument("<file>", "study file, such as the one that `orrery new break-cometbft` writes")
   .option(
     "--control <path=value>",
     "like --set, for the fixed version that a fault search runs its findings against",

@@ -1,6 +1,5 @@
 /** Checks before the load that the accounts can pay for it. An account that ran out later would look like a broken chain. */
 import { messageOf } from "../../schema/errors.ts";
-import type { RunSpec } from "../../schema/run/spec.ts";
 import { deadlineIn } from "../../workloads/core/deadline.ts";
 import type { Account } from "./account.ts";
 import { type Chain, readLimitMs } from "./chain.ts";
@@ -11,8 +10,6 @@ import { queriesOf, readBalance } from "./queries.ts";
 const minBalances = { sendDenom: 10n ** 9n, denom: 10n ** 6n };
 /** The transactions of an account besides the load: those of the recovery phase, or an operator's votes and unjailing. */
 const spareTransactions = 10;
-/** The rate of a closed load is unknown. Each of its transactions waits for a block, which rarely takes less than this. */
-const shortBlockMs = 1_000;
 
 async function balanceOf({ nodes }: Chain, { address }: Account, denom: string): Promise<bigint> {
   const { balance } = await nodes
@@ -32,18 +29,6 @@ export async function requireBalance(chain: Chain, account: Account, field: keyo
   if (balance >= minBalances[field]) return;
   const fix = `Check network.chain.${field}, or ${genesisFix(minBalances[field], denom)}`;
   throw new Error(`the account ${account.address} has only ${balance}${denom}. ${fix}.`);
-}
-
-/** Estimates the gas that each account of the load pays for. */
-export function gasPerAccount({ costs }: Chain, spec: RunSpec, names: readonly string[], accounts: number): number {
-  const { arrival, phases, operations } = spec;
-  const perMs =
-    arrival.kind === "open"
-      ? arrival.ratePerSecond / 1_000
-      : Math.min(arrival.users, accounts) / (arrival.thinkTimeMs + shortBlockMs);
-  const totalWeight = Object.values(operations).reduce((sum: number, weight = 0) => sum + weight, 0);
-  const meanGas = names.reduce((sum, name) => sum + costs.gasFor(name) * (operations[name] ?? 0), 0) / totalWeight;
-  return (meanGas * perMs * (phases.warmupMs + phases.measureMs + phases.cooldownMs)) / accounts;
 }
 
 /** @param loadGas The gas that the account needs for its share of the load */

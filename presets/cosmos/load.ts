@@ -4,13 +4,14 @@ import { isExempt } from "../../schema/network/validators.ts";
 import type { OperationContext, Outcome } from "../../workloads/core/connector.ts";
 import { type Deadline, deadlineIn } from "../../workloads/core/deadline.ts";
 import type { LedgerConnector } from "../../workloads/core/ledger-reader.ts";
+import { plannedGas } from "../../workloads/core/planned-gas.ts";
 import type { PresetLoad } from "../../workloads/core/preset-driver.ts";
 import { type Random, seededRandom } from "../../workloads/core/random.ts";
 import { Account } from "./account.ts";
 import { AccountPool } from "./account-pool.ts";
 import { type Chain, openChain, operatorsFix, readLimitMs, readOperators, startLimitMs } from "./chain.ts";
 import { type Draw, smallSend } from "./draw.ts";
-import { gasPerAccount, requireBalance, requireFeeFunds } from "./funds.ts";
+import { requireBalance, requireFeeFunds } from "./funds.ts";
 import { queriesOf, readValidators } from "./queries.ts";
 import { type Content, submit } from "./sender.ts";
 import { drawStakeMessage, readPosition } from "./staking.ts";
@@ -71,7 +72,8 @@ export async function connectCosmos(load: PresetLoad): Promise<LedgerConnector> 
       : new Map<string, string>();
     const trialPrice = chain.costs.price;
     const forms = unusualForms.filter((form) => !rejected.has(form));
-    await requireFeeFunds(chain, first, gasPerAccount(chain, load.spec, load.operations, all.length));
+    const loadGas = plannedGas(load.spec, (name) => (load.operations.includes(name) ? chain.costs.gasFor(name) : 0));
+    await requireFeeFunds(chain, first, loadGas / all.length);
     await Promise.all(operators.map(({ account }) => requireFeeFunds(chain, account)));
 
     const operationOf = (name: string) => async (context: OperationContext) => {

@@ -64,6 +64,10 @@ export async function watchFees(nodes: readonly NodeRpc[], signal: AbortSignal):
   return Object.assign(chain, { findAcceptedFees });
 }
 
+/** Returns the price that a transaction pays at the current base fee, without the headroom that it offers. */
+export const paidPriceOf = ({ gasPrice, tip }: Fees): bigint =>
+  tip === undefined ? gasPrice : tip + (gasPrice - 2n * tip) / baseFeeHeadroom;
+
 /** Raises the tip, or the price of a legacy transaction, to a minimum. */
 function atLeast({ gasPrice, tip }: Fees, minimum: bigint): Fees {
   const missing = minimum - (tip ?? gasPrice);

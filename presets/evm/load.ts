@@ -5,6 +5,7 @@ import { deployGas } from "../../schema/systems/quorum-gas-costs.ts";
 import { readAccountKeys, readCredential, workerKeys } from "../../workloads/core/account-keys.ts";
 import type { ConnectOptions, OperationContext, Outcome } from "../../workloads/core/connector.ts";
 import type { LedgerConnector } from "../../workloads/core/ledger-reader.ts";
+import { plannedGas } from "../../workloads/core/planned-gas.ts";
 import { Account } from "./accounts.ts";
 import { findFeeMismatch } from "./fee-model.ts";
 import { type WatchedChain, watchFees } from "./fees.ts";
@@ -76,6 +77,8 @@ export async function connectEvm(spec: RunSpec, options: ConnectOptions, load: E
     ]);
     const feeMismatch = probe && (await findFeeMismatch(ledger, load.endpoints, probe));
     await preparation.requireFunds(wallet.accounts, Math.max(0, ...[...trials.values()].map(({ gas }) => gas)));
+    const loadGas = plannedGas(spec, (name) => trials.get(name)?.gas ?? 0);
+    await preparation.requireLoadFunds(wallet.accounts, loadGas / wallet.addresses.length);
     const rejectedForms = await unusual?.findAcceptedForms();
     const request = { method: "POST", path: "/eth_sendRawTransaction" };
     const requests = Object.fromEntries(load.operations.map((name) => [name, request]));

@@ -4,7 +4,7 @@ import { messageOf } from "../../schema/errors.ts";
 import { setUpLimitMs } from "../../schema/run/time-limits.ts";
 import { deadlineIn } from "../../workloads/core/deadline.ts";
 import type { Account } from "./accounts.ts";
-import type { WatchedChain } from "./fees.ts";
+import { paidPriceOf, type WatchedChain } from "./fees.ts";
 import { type GasCost, GasEstimator, newAccountTransfer, transferContent } from "./gas.ts";
 import { askAll, type NodeRpc, quantity, smallQuantity } from "./rpc.ts";
 import { publicRoute, type Sender, type TransactionContent } from "./sender.ts";
@@ -125,6 +125,16 @@ export class Preparation {
       : fixes.insufficient_funds;
     throw new Error(
       `the account ${poor.address} of the load has less than ${least} wei, which one transaction may cost. ${fix}`,
+    );
+  }
+
+  /** Requires that each account can pay for its share of the load. One that ran out later would look like a broken chain. */
+  async requireLoadFunds(accounts: readonly Account[], gasPerAccount: number): Promise<void> {
+    const needed = BigInt(Math.ceil(gasPerAccount)) * paidPriceOf(this.#chain);
+    const balance = await this.lowestBalance(accounts);
+    if (balance >= needed) return;
+    throw new Error(
+      `an account has only ${balance} wei, but its share of the load may cost ${needed}. ${fixes.insufficient_funds}`,
     );
   }
 

@@ -129,3 +129,10 @@ describe.concurrent("the run is refused with the chain's message and the field t
     await expect(network.connect()).rejects.toThrow(/token_transfer.*execution reverted.*workload\.operations/);
   });
 });
+
+test("funds that cover the trials but not the load are refused", async (context) => {
+  const network = await evmNetwork(context, { hardfork: "berlin", accounts: 1, operations: { transfer: 1 } });
+  const price = BigInt(String(await network.chain.call("eth_gasPrice")));
+  await network.chain.call("anvil_setBalance", funderAddress, hex(40_000_000n * price));
+  await expect(network.connect()).rejects.toThrow(/its share of the load may cost.*network.chain.fundFrom/);
+});

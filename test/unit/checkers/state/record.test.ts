@@ -7,7 +7,7 @@ import type { PresetBlockReader } from "../../../../workloads/core/whole-answers
 import { VirtualClock } from "../../../support/virtual-clock.ts";
 
 /** Records 20 s in which member-2 stays at height 5, and then stops as `stopOnViolation` does. */
-async function recordLaggingMember(itsOutcome: string) {
+async function recordLaggingMember(itsOutcome: string, connector: Parameters<typeof record>[0]["connector"] = {}) {
   const reader: PresetBlockReader = {
     head: async ({ ordinal }) => (ordinal === 2 ? 5 : 20),
     block: async (_, height) => ({ hash: `block ${height}`, transactions: [] }),
@@ -27,19 +27,18 @@ async function recordLaggingMember(itsOutcome: string) {
   const clock = new VirtualClock();
   const { signal } = new AbortController();
   const status = async () => ({ faults: [] });
-  const recorder = record(
-    { spec, status, connector: {}, clock, startUs: 0, stop: signal, over: signal },
-    settings,
-    reader,
-  );
+  const recorder = record({ spec, status, connector, clock, startUs: 0, stop: signal, over: signal }, settings, reader);
   const work = sleepUntil(clock, 20_000_000).then(async () => ({
     progress: recorder.progress?.(),
     ...(await recorder.finish()),
   }));
   await clock.runUntil(work);
   const { progress, observations } = await work;
-  const { violations } = judge({ spec, faults: [], measureFromMs: 0, observations: [observations] }, settings);
-  return { progress, violations };
+  const { violations, warnings } = judge(
+    { spec, faults: [], measureFromMs: 0, observations: [observations] },
+    settings,
+  );
+  return { progress, violations, warnings };
 }
 
 test("a member that refuses a block is a violation during the load, whose cause names the transaction", async () => {
@@ -50,5 +49,10 @@ test("a member that refuses a block is a violation during the load, whose cause 
 });
 
 test("a member that is only behind does not end the run", async () => {
-  expect(await recordLaggingMember("same")).toEqual({ progress: {}, violations: [] });
+  expect(await recordLaggingMember("same")).toEqual({ progress: {}, violations: [], warnings: [] });
+});
+
+test("costs that the load had to raise become warnings", async () => {
+  const { warnings } = await recordLaggingMember("same", { costIncreases: () => ["the gas price from 1 to 2"] });
+  expect(warnings).toMatchObject([{ text: "The load had to raise the gas price from 1 to 2 during the run." }]);
 });
