@@ -22,6 +22,8 @@ const watchSummarySchema = z.strictObject({
   conflictingBodies: z.string().optional(),
   /** Describes a block from before the run on which members differ after a wipe. */
   earlierConflict: z.string().optional(),
+  /** The heights from before the run that were compared after a wipe, and a block that an archive kept failing to return. */
+  earlierHeights: z.strictObject({ total: z.int(), compared: z.int(), unreadable: z.string().optional() }).optional(),
   /** Describes an old block whose content a member lacked at the end. Only an archive must keep it. */
   lostContent: z.string().optional(),
   /** The number of replicated log entries that members did not return after the load. Omitted if zero. */

@@ -57,12 +57,18 @@ export function judgeCoverage(
     least && least.read < minComparedShare * shared.length - 1
       ? ` (${formatCount(least.read)} of them at ${least.endpoint.pod})`
       : "";
-  const text = `${plural(shared.length, terms.finalHeight)} ${shared.length === 1 ? "was" : "were"} compared at ${formatPodCount(readers)}${fewest}${hole}`;
+  const text = `${plural(shared.length, terms.finalHeight)} ${shared.length === 1 ? "was" : "were"} compared at ${formatPodCount(readers)}${fewest}${earlierHeightsClause(run)}${hole}`;
   if (isSingleMember) findings.notApplicable.push("agreement");
   else if (shared.length > 0) findings.held.agreement = text;
   else if (doubt === undefined)
     findings.unknown.push({ text: `no ${terms.finalBlock} was read from two members.`, fix: fixes.logs, property });
   return text;
+}
+
+function earlierHeightsClause({ all: { earlierHeights } }: ChainRun): string {
+  if (earlierHeights === undefined) return "";
+  const { compared, total } = earlierHeights;
+  return `; after the wipe, ${formatCount(compared)} of ${plural(total, "earlier height")} ${compared === 1 ? "was" : "were"} compared`;
 }
 
 /**

@@ -49,10 +49,13 @@ export function judgeRetention(
 function judgeVanishedBlocks(run: ChainRun, findings: ChainFindings): void {
   const erased = run.faults.flatMap(({ kind, members }) => (faultTraits[kind]?.erases === "volumes" ? members : []));
   const { isArchive } = run.settings;
-  const { lostContent } = run.all;
+  const { lostContent, earlierHeights } = run.all;
   if (isArchive && lostContent !== undefined) {
     const text = `${lostContent}, although \`chain.archive\` is set`;
     findings.violations.push({ kind: "vanished-blocks", cause: lostContent, text });
+  } else if (earlierHeights?.unreadable !== undefined) {
+    const text = `${earlierHeights.unreadable}, although \`chain.archive\` is set.`;
+    findings.unknown.push({ text, fix: fixes.hole, property: "retention" });
   }
   const found = run.all.vanished?.find(({ member }) => isArchive || erased.every(({ ordinal }) => ordinal !== member));
   if (found === undefined) return;

@@ -121,7 +121,7 @@ class ChainRecorder implements BuiltInRecorder {
       members.map((member) => member.finish(isLog ? 1 : Math.max(5, rereadBlockCount / members.length))),
     );
     const unreadEntries = isLog && index === 0 ? await this.#rereadLog() : 0;
-    const earlier = index === 0 && (await compareEarlierHistory(this.#worker.spec, members));
+    const earlier = index === 0 && (await compareEarlierHistory(this.#worker.spec, members, clock));
     const { emptiedBody } = this.#transactions;
     cancel();
     const { empty = [], holes = [], breaks: [unlinked] = [] } = this.#index.classifyGaps();

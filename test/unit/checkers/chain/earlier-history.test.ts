@@ -1,0 +1,39 @@
+import { expect, test } from "vitest";
+import { judgeSimulated, plainChain } from "../../../support/chains/simulated-chain.ts";
+
+/** Returns an archive that is watched from height 126 on. `listed` returns the transactions of block 70 at member 2. */
+function wipedChain(listed: () => string[], isArchive = true) {
+  const chain = plainChain({ isArchive, faults: [{ kind: "wipe", actedAtMs: 2_000 }] }, 146);
+  chain.view = (member, ms) => ({ head: chain.heightAt(ms), branch: { name: `${member}`, from: 0 } });
+  chain.hashOf = (height) => `block-${height}`;
+  chain.contentsOf = (height, member, planned) =>
+    height !== 70 ? planned(height) : member === "2" ? listed() : ["old"];
+  return chain;
+}
+
+function failingTimes(count: number): () => string[] {
+  let requests = 0;
+  return () => {
+    requests += 1;
+    if (requests <= count) throw new Error("internal error");
+    return ["old"];
+  };
+}
+
+test.each([
+  [true, 125],
+  [false, 32],
+])("with archive %s, the result says that %i earlier heights were compared", async (isArchive, count) => {
+  const { texts } = await judgeSimulated(wipedChain(() => ["old"], isArchive));
+  expect(texts.agreement).toContain(`after the wipe, ${count} of 125 earlier heights were compared`);
+});
+
+test.each([
+  ["has other transactions", () => ["other"], "violated", "held"],
+  ["has lost its transactions", () => [], "held", "violated"],
+  ["can never be read", failingTimes(Number.POSITIVE_INFINITY), "held", "unknown"],
+  ["can be read at the fourth attempt", failingTimes(3), "held", "held"],
+])("after a wipe, a single old block of an archive %s", async (_, listed, ...expected) => {
+  const { states } = await judgeSimulated(wipedChain(listed));
+  expect([states.agreement, states.retention]).toEqual(expected);
+});
