@@ -15,8 +15,8 @@ const backoffResetMs = 1_000;
 export interface MemberClientOptions {
   /** The base URL to use instead of the member's main URL, for a secondary API. */
   readonly url?: string;
-  /** The health probe path. A serving member responds to a GET on it without a server error. */
-  readonly probe?: string;
+  /** The health probe: a request, or the path of a GET. A serving member responds to it without a server error. */
+  readonly probe?: string | MemberRequest;
   /**
    * The maximum number of connections in use at a time. Further requests are queued, and the wait counts toward their
    * latency.
@@ -31,7 +31,7 @@ export interface MemberClientOptions {
 export class MemberClient {
   readonly endpoint: Endpoint;
   readonly #connections: ConnectionPool;
-  readonly #probe: string;
+  readonly #probe: MemberRequest;
   #problem: Attempt | undefined;
   #recoveredAtMs = Number.NEGATIVE_INFINITY;
   #pauseMs = 0;
@@ -45,7 +45,7 @@ export class MemberClient {
   constructor(endpoint: Endpoint, { url = endpoint.url, probe = "/", connections = 128 }: MemberClientOptions = {}) {
     this.endpoint = endpoint;
     this.#connections = new ConnectionPool(url, connections);
-    this.#probe = probe;
+    this.#probe = typeof probe === "string" ? { method: "GET", path: probe } : probe;
   }
 
   /** The failure for which the member is being avoided. Undefined while it is healthy. */
@@ -127,7 +127,7 @@ export class MemberClient {
     this.#pauseMs = steady ? 0 : nextBackoffMs(this.#pauseMs);
     while (this.#problem !== undefined && !this.#closed) {
       await sleep(this.#pauseMs * (0.5 + Math.random() / 2)); // The jitter keeps workers from probing at the same time.
-      const probe = this.#createExchange({ method: "GET", path: this.#probe });
+      const probe = this.#createExchange(this.#probe);
       this.#connections.sendOnNewConnection(probe);
       const answer = (await probe.within(probeTimeoutMs)) ?? this.giveUp(probe);
       this.#problem = answer.kind === "answer" && answer.status < 500 ? undefined : answer;

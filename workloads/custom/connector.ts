@@ -10,7 +10,7 @@ import { methodOf, type Operation } from "../../schema/systems/custom-requests.t
 import { keyDistribution } from "../../schema/systems/system.ts";
 import { plannedValueSizes } from "../../schema/workload/value-sizes.ts";
 import type { ConnectOptions, Connector, OperationContext, Outcome } from "../core/connector.ts";
-import type { Attempt, MemberResponse } from "../core/exchange.ts";
+import type { Attempt, MemberRequest, MemberResponse } from "../core/exchange.ts";
 import { keyChoice } from "../core/key-distributions.ts";
 import type { LedgerConnector } from "../core/ledger-reader.ts";
 import { MemberClient } from "../core/member-client.ts";
@@ -21,6 +21,7 @@ import { loadUserConnector } from "./connector-module.ts";
 import { LatencyTracker } from "./latency-tracker.ts";
 import { clientOf, clientSchema } from "./parameters.ts";
 import { compileResponseParser, compileTransaction, type ParsedResponse } from "./parse-response.ts";
+import { PortWatch } from "./port-watch.ts";
 import { prepareNetwork } from "./prepare.ts";
 import { connectPreset } from "./preset.ts";
 import { compileRequest, secretHeaderValues, urlWithPort } from "./requests.ts";
@@ -80,21 +81,24 @@ async function connectDescribed(
     return guarded.forWrite(writes ? written.forWrite(key, context) : written.forDelete(key, context), context);
   };
   const pools = new Map<string, Members>();
+  const portWatches = new Map<string, PortWatch>();
   const userConnector = parameters.connector === undefined ? undefined : await loadUserConnector(parameters.connector);
   const senderFor = (operation: Operation, parse: ResponseParser): OperationSender => {
     const { to } = operation;
     const endpoints = spec.endpoints.filter((endpoint) => receives(endpoint, operation));
     if (endpoints.length === 0) throw new Error(`the run specification has no pod of the group ${to}`);
-    const { ports, ready } = clientOf(parameters, to);
-    const port = portOf(ports, operation.port);
+    const client = clientOf(parameters, to);
+    const port = portOf(client.ports, operation.port);
+    const destination = `${to ?? ""} ${port}`;
     if (operation.call !== undefined && userConnector !== undefined) {
       const members = endpoints.map((endpoint) => new UserConnectorClient(endpoint, port, userConnector));
-      return createConnectorSender(operation.call, members, first);
+      const watch = portWatches.get(destination) ?? new PortWatch(endpoints, port);
+      portWatches.set(destination, watch);
+      return createConnectorSender(operation.call, members, watch, first);
     }
-    // Operations with the same destination and health probe share a pool. Linearizable reads probe `/`, so they also
-    // reach unready members.
-    const probe = isLinearizableRead(operation) ? "/" : (ready?.get ?? "/");
-    const id = `${to ?? ""} ${port} ${probe}`;
+    // Operations with the same destination and health probe share a pool.
+    const probe = healthProbeOf(operation, client);
+    const id = `${destination} ${probe.method} ${probe.path}`;
     const members =
       pools.get(id) ??
       new Members(
@@ -143,6 +147,7 @@ async function connectDescribed(
     ...(readers.length > 0 && { readBackAt }),
     secrets: Object.values(operations).flatMap(secretHeaderValues),
     close: async () => {
+      for (const watch of portWatches.values()) watch.close();
       await Promise.all([...pools.values()].map((members) => members.close()));
     },
   };
@@ -156,6 +161,19 @@ const receives = (endpoint: Endpoint, { to }: Pick<Operation, "to">): boolean =>
 /** Returns whether an operation is a read that must return the latest value. */
 const isLinearizableRead = (operation: Operation | undefined): boolean =>
   operation?.reads !== undefined && operation.mayBeStale === undefined;
+
+/**
+ * Returns the request that detects when a member serves an operation again. It prefers a request that the experiment
+ * describes for the operation's port. Linearizable reads ignore `ready`, so that they also reach unready members.
+ */
+function healthProbeOf(operation: Operation, { ports, ready, chain }: ReturnType<typeof clientOf>): MemberRequest {
+  const hasSamePort = ({ port }: Pick<Operation, "port">) => portOf(ports, port) === portOf(ports, operation.port);
+  const readiness = isLinearizableRead(operation) ? undefined : ready;
+  if (readiness !== undefined && hasSamePort(readiness)) return { method: "GET", path: readiness.get };
+  if (chain !== undefined && chain.head.call === undefined && hasSamePort(chain.head))
+    return compileRequest(chain.head)({});
+  return { method: "GET", path: readiness?.get ?? "/" };
+}
 
 /** The result of sending an operation, over HTTP or through a user-defined connector. */
 interface Reply {
@@ -216,15 +234,25 @@ function createHttpSender(operation: Operation, parse: ResponseParser, members: 
 }
 
 /**
- * Returns a sender that calls a user-defined connector round-robin, and tries the next member if a connection fails.
+ * Returns a sender that calls a user-defined connector round-robin, and avoids the members that are down. It tries the
+ * next member only if `connect` fails, because the function has then not been called.
  */
-function createConnectorSender(name: string, members: readonly UserConnectorClient[], first: number): OperationSender {
+function createConnectorSender(
+  name: string,
+  members: readonly UserConnectorClient[],
+  watch: PortWatch,
+  first: number,
+): OperationSender {
   let turn = first;
   return async (values, { remainingMs, endpoint: probed, member: only = probed }) => {
-    const asked = only === undefined ? members : members.filter(({ endpoint }) => endpoint.ordinal === only);
+    const eligible = only === undefined ? members : members.filter(({ endpoint }) => endpoint.ordinal === only);
+    const available = eligible.filter(({ endpoint }) => !watch.isDown(endpoint));
+    const asked = available.length > 0 ? available : eligible;
+    const start = turn++;
     for (let attempts = 1; ; attempts += 1) {
-      const member = asked[turn++ % asked.length] as UserConnectorClient;
+      const member = asked[(start + attempts - 1) % asked.length] as UserConnectorClient;
       const attempt = await member.call(name, values, remainingMs());
+      if (attempt.kind === "failure") watch.reportFailure(member.endpoint);
       const isOver = attempt.kind === "answer" || attempt.sent || attempts === asked.length || remainingMs() <= 0;
       if (isOver) return { attempt, endpoint: member.endpoint.ordinal, attempts, lingering: false };
     }

@@ -96,13 +96,15 @@ function compileRoleQuery(client: Client): RoleReportQuery {
 
 /**
  * Compiles the `role` request. If the experiment has none, it falls back to a request that any live member responds to.
+ * `GET /` is the last resort, because a program may log an error for each request that it does not support.
  */
 function compileRoleRequest(client: Client): SingleRequestSender {
   const { role: question, ready, operations, chain } = client;
   const reads = Object.values(operations).find(({ reads }) => reads !== undefined);
   // The members may not support HTTP.
   const called = [reads, chain?.head].find((request) => request?.call !== undefined);
-  const asked = question ?? called ?? { get: ready?.get ?? "/", port: ready?.port, headers: {} };
+  const readiness = ready && { ...ready, headers: {} };
+  const asked = question ?? called ?? readiness ?? chain?.head ?? { get: "/", headers: {} };
   return compileSingleRequest(asked, client, roleTimeoutMs);
 }
 
