@@ -42,7 +42,7 @@ function serverOf(world: World, program: Program): Server {
   const random = world.newRandom();
   return (member, { method, path, body }) => {
     if (world.isUnavailable(member)) return { status: 503 };
-    if (path === "/") return { status: 200 };
+    if (path === "/" || path === "/status") return { status: 200 };
     const operation = method === "GET" ? "read" : "write";
     const isDamaged = operation === damage?.operation;
     if (isDamaged && world.fails("endpoint", world.nowMs, member)) return { status: 500 };
