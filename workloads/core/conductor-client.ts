@@ -36,7 +36,10 @@ export interface ClockOffset {
   readonly roundTripMs: number;
 }
 
-const clockExchanges = 12;
+const minClockExchanges = 12;
+/** A round trip of this length gives the clock offset to within a millisecond. */
+const preciseRoundTripMs = 2;
+const refinePauseMs = 10;
 const responseTimeoutMs = 30_000;
 const retryPauseMs = 300;
 /**
@@ -96,17 +99,20 @@ export class ConductorClient {
     }
   }
 
-  /** Measures the offset to the conductor's clock. Returns the reading with the shortest round trip out of twelve. */
-  async clockOffset(signal: AbortSignal): Promise<ClockOffset> {
-    let best: ClockOffset | undefined;
-    for (let exchange = 0; exchange < clockExchanges; exchange += 1) {
+  /**
+   * Measures the offset to the conductor's clock, and returns the reading with the shortest round trip.
+   *
+   * @param refineUntilMs The time on the conductor's clock until which an imprecise reading is repeated. A short burst
+   * of work, such as the start of a run, can delay all of the first exchanges.
+   */
+  async clockOffset(signal: AbortSignal, refineUntilMs = Number.NEGATIVE_INFINITY): Promise<ClockOffset> {
+    let best = await this.#exchangeTime(signal);
+    const shouldRefine = (): boolean =>
+      best.roundTripMs > preciseRoundTripMs && systemClock.nowUs() / 1000 - best.offsetMs < refineUntilMs;
+    for (let exchanges = 1; exchanges < minClockExchanges || shouldRefine(); exchanges += 1) {
+      if (exchanges >= minClockExchanges) await sleep(refinePauseMs);
       const reading = await this.#exchangeTime(signal);
-      if (best === undefined || reading.roundTripMs < best.roundTripMs) {
-        best = reading;
-      }
-    }
-    if (best === undefined) {
-      throw new ConductorError("the clocks were never compared");
+      if (reading.roundTripMs < best.roundTripMs) best = reading;
     }
     return best;
   }

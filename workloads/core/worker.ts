@@ -14,6 +14,9 @@ import { loadTelemetry } from "./telemetry/load.ts";
 import { recordUserExceptions } from "./uncaught-exceptions.ts";
 import { resultFiles, runPhases, type WorkerIdentity, type WorkerOutput } from "./worker-phases.ts";
 
+/** The time before the load that is reserved for starting the recorders and measuring the idle machine. */
+const preparationMs = 600;
+
 /** The input of one worker. */
 export interface WorkerTask extends WorkerIdentity {
   readonly token: string;
@@ -48,7 +51,7 @@ export async function runWorker(task: WorkerTask, stopped: AbortSignal): Promise
     const before = await connector.measureBefore?.(stop);
     const wallLead = wallClockOffsetMs();
     const startAtMs = await conductor.join({ pod: task.pod, node: task.node }, joinLimitMs, stop);
-    const offset = await conductor.clockOffset(stop);
+    const offset = await conductor.clockOffset(stop, startAtMs - preparationMs);
     log("info", "every worker is there", { worker, startAtMs, ...offset });
     const measured = await runPhases(task, {
       system,
