@@ -42,10 +42,12 @@ export class MemberWatch implements MemberFeed {
   readonly endpoint: Endpoint;
   cursor: string | null = null;
   readonly #clock: Clock;
+  readonly #measureFromUs: number;
   readonly #sink: SightingSink;
   readonly #gaps: Gap[] = [];
   /**
    * A histogram of the delay that the feed and this worker added to messages, beyond the shortest transit time so far.
+   * It excludes the warm-up, as the replication times do.
    */
   readonly #lag = emptyHistogram();
   #open = false;
@@ -64,9 +66,10 @@ export class MemberWatch implements MemberFeed {
   #streams = 0;
   #busyMs = 0;
 
-  constructor(endpoint: Endpoint, clock: Clock, sink: SightingSink) {
+  constructor(endpoint: Endpoint, clock: Clock, measureFromUs: number, sink: SightingSink) {
     this.endpoint = endpoint;
     this.#clock = clock;
+    this.#measureFromUs = measureFromUs;
     this.#sink = sink;
     this.#lastMessageUs = this.#now();
     this.#completeUntilUs = this.#lastMessageUs;
@@ -154,7 +157,7 @@ export class MemberWatch implements MemberFeed {
     if (memberUs !== undefined) {
       const transitUs = nowUs - memberUs;
       this.#transitUs = Math.min(this.#transitUs, transitUs);
-      recordUs(this.#lag, transitUs - this.#transitUs);
+      if (nowUs >= this.#measureFromUs) recordUs(this.#lag, transitUs - this.#transitUs);
     }
     return { seenUs: nowUs, notBeforeUs: Number.NaN };
   }

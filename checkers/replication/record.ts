@@ -4,7 +4,7 @@ import { ReplicationWatch } from "./watch.ts";
 
 /** Tracks the replication of one worker's writes to every member. */
 export function record(
-  { spec, index, connector, clock, stop, over }: DriverWorker,
+  { spec, index, connector, clock, startUs = 0, stop, over }: DriverWorker,
   { deadlineMs }: { readonly deadlineMs: number },
 ): BuiltInRecorder {
   const observe = connector.observe?.bind(connector);
@@ -13,7 +13,9 @@ export function record(
   }
   const endpoints = honestMembers(spec.endpoints);
   const timeoutMs = spec.timeoutMs;
-  const watch = new ReplicationWatch({ endpoints, timeoutMs, worker: index, deadlineMs }, observe, clock, over);
+  const measureFromUs = startUs + spec.phases.warmupMs * 1000;
+  const plan = { endpoints, timeoutMs, worker: index, deadlineMs, measureFromUs };
+  const watch = new ReplicationWatch(plan, observe, clock, over);
   return {
     completed: (operation, isMeasured) => watch.completed(operation, isMeasured),
     afterLoad: () => watch.settled(stop),

@@ -24,6 +24,8 @@ export const fixes = {
 
 /** The maximum acceptable p99 delay of feed events within the feed and the driver. */
 const maxFeedLagMs = 20;
+/** A delay below this fraction of a replication time does not distort that time. */
+const minDistortingShare = 0.1;
 /** The number of writes that a member must miss in a row to be suspected of no longer receiving any. */
 const minMissedWrites = 10;
 
@@ -129,10 +131,36 @@ function checkObserverLag(
     return value !== undefined && max !== undefined && value > max && lagMs > validityThresholds.maxOwnShare * value;
   });
   const text = `reports waited ${formatMs(lagMs)} (p99) in the feed or the driver`;
-  if (affected.length === 0) findings.warning(`${text}, which is included in the replication times.`, fixes.relieve);
+  if (affected.length === 0) warnAboutInflatedTimes(replication, workers, findings);
   for (const { metric } of affected) {
     findings.failure(`the objective on ${metric} is missed, but ${text}.`, fixes.relieve);
   }
+}
+
+/**
+ * Warns if late reports may account for a notable part of a member's replication times. A time cannot include a delay
+ * that is longer than itself: a driver that processes the backlog of a failover reads the acknowledgments late as well.
+ */
+function warnAboutInflatedTimes(
+  { members }: ReplicationStats,
+  workers: readonly WorkerData[],
+  findings: CheckFindings,
+): void {
+  const feeds = workers.flatMap((worker) => worker.result.replication?.members ?? []);
+  const inflated = members.flatMap(({ endpoint: { ordinal, pod }, percentiles }) =>
+    (["p50", "p99"] as const).flatMap((percentile) => {
+      const timeMs = percentiles[percentile] ?? Number.POSITIVE_INFINITY;
+      const lagsMs = feeds.filter((feed) => feed.ordinal === ordinal).map(({ lagMs }) => lagMs?.[percentile] ?? 0);
+      const lagMs = Math.max(0, ...lagsMs);
+      const isInflated = Math.min(lagMs, timeMs) > Math.max(maxFeedLagMs, minDistortingShare * timeMs);
+      return isInflated ? { pod, percentile, timeMs, lagMs } : [];
+    }),
+  );
+  const [worst] = inflated.sort((one, other) => other.lagMs - one.lagMs);
+  if (worst === undefined) return;
+  const { pod, percentile, timeMs, lagMs } = worst;
+  const text = `reports of ${pod} waited ${formatMs(lagMs)} (${percentile}) in the feed or the driver, which may have inflated its replication time of ${formatMs(timeMs)}.`;
+  findings.warning(text, fixes.relieve);
 }
 
 /**

@@ -22,6 +22,8 @@ export interface ReplicationPlan extends Pick<RunSpec, "endpoints" | "timeoutMs"
   readonly worker: number;
   /** The time after its acknowledgment within which a write must be visible on every member. */
   readonly deadlineMs: number;
+  /** The end of the warm-up, if there is one. */
+  readonly measureFromUs?: number;
 }
 
 type Observe = NonNullable<Connector["observe"]>;
@@ -79,7 +81,7 @@ export class ReplicationWatch {
     );
     this.#watches = plan.endpoints.map(
       (endpoint, member) =>
-        new MemberWatch(endpoint, clock, {
+        new MemberWatch(endpoint, clock, plan.measureFromUs ?? 0, {
           seen: (event, at) => this.#seen(member, event, at),
           caughtUp: (covers, at) => this.#caughtUp(member, covers, at),
         }),

@@ -68,6 +68,13 @@ describe.skipIf(!cluster.available)("kv on the local cluster", () => {
     expectVerdict(run, "pass");
   });
 
+  // A busy machine can justify this warning, so the test requires the evidence for it instead of its absence.
+  test("a warning about late reports names a member whose replication times are long enough to include the delay", () => {
+    const slow = (summary.nodes ?? []).filter(({ replication_ms: { p99 } }) => p99 === null || p99 >= 20);
+    const warnings = summary.warnings.filter(({ text }) => text.includes("in the feed or the driver"));
+    expect(warnings.filter(({ text }) => !slow.some(({ pod }) => text.includes(pod)))).toEqual([]);
+  });
+
   test("no acknowledged write is lost, and every key was read back", () => {
     expect(summary.durability).toMatchObject({ lost: 0, keys_unread: 0 });
     expect(summary.durability?.acknowledged).toBeGreaterThan(100);

@@ -30,13 +30,13 @@ interface Fixture {
 /** Creates peers, runs `act` and waits for the observation to end. Times are in µs after the start. */
 async function observe(
   act: (fixture: Fixture) => void,
-  { count = 2, deadlineMs = 1_000 } = {},
+  { count = 2, deadlineMs = 1_000, warmupUs = 0 } = {},
 ): Promise<{ rows: Row[]; result: ReplicationResult; endUs: number }> {
   const clock = new VirtualClock(startUs);
   const peers = Array.from({ length: count }, (_, ordinal) => new StubPeer(ordinal, clock));
   const endpoints = peers.map(({ endpoint }) => endpoint);
   const watch = new ReplicationWatch(
-    { endpoints, deadlineMs, timeoutMs: 5_000, worker: 0 },
+    { endpoints, deadlineMs, timeoutMs: 5_000, worker: 0, measureFromUs: startUs + warmupUs },
     observeOf(peers),
     clock,
     neverAborted,
@@ -296,4 +296,22 @@ test("records every event once per member with correct time bounds, for any orde
     }),
     { numRuns: 25 },
   );
+});
+
+test.each([
+  ["ignores a late report in the warm-up", 1_000_000, 0],
+  ["includes a late report in the measure phase", 6_000_000, 80],
+])("the lag of a feed %s", async (_, lateAtUs, lagMs) => {
+  const { result } = await observe(
+    ({ clock, peers: [peer = expect.fail()] }) => {
+      for (let atUs = 500_000; atUs < 10_000_000; atUs += 500_000) {
+        clock.schedule(startUs + atUs - 1_000, () => {
+          peer.transitUs = atUs === lateAtUs ? 80_300 : 300;
+        });
+        peer.show(`event-${atUs}`, startUs + atUs);
+      }
+    },
+    { warmupUs: 5_000_000 },
+  );
+  expect(result.members[0]?.lagMs?.p99).toBeCloseTo(lagMs, 0);
 });

@@ -275,6 +275,14 @@ export const dataCases: Cases = {
     ],
     passes: [
       [
+        "the members' reports lagged together with the acknowledgments, so the times stayed short",
+        replication({ ...slowReports, delayMs: () => 2 }, minReplicatedRatio(1)),
+      ],
+      [
+        "the members' reports lagged by a small part of the times",
+        replication({ ...slowReports, delayMs: () => 900 }, minReplicatedRatio(1)),
+      ],
+      [
         "some writes never reached a member",
         replication({ delayMs: oneIn(5, Number.POSITIVE_INFINITY) }, minReplicatedRatio(0.999)),
       ],
