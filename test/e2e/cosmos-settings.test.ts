@@ -1,8 +1,8 @@
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { orrery } from "../support/cli.ts";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { orrery, removeStack } from "../support/cli.ts";
 import { cluster } from "../support/cluster.ts";
 import { runExperiment } from "../support/run-experiment.ts";
 import { expectVerdict } from "../support/verdict.ts";
@@ -65,6 +65,8 @@ describe.skipIf(!cluster.available)("the cosmos preset on wasmd with the setting
   });
 
   test("a chain with discard_abci_responses is refused with that cause", async () => {
+    // A run without a verdict keeps its network, so that the cause can be examined.
+    onTestFinished(() => removeStack("examples/cosmos.yaml", cluster.environment()));
     const settings = [...shortRun, withSetup(script, configure("discard_abci_responses", "true"))];
     const { code, stderr } = await orrery(["run", ...argumentsFor(...settings)], cluster.environment());
     expect(stderr).toMatch(/node is not persisting.*Set discard_abci_responses = false/s);
