@@ -1,6 +1,6 @@
 import { z } from "zod";
 import type { Endpoint } from "../../schema/run/spec.ts";
-import { type Attempt, type Exchange, parseJsonOrText } from "../../workloads/core/exchange.ts";
+import { type Attempt, type Exchange, type MemberRequest, parseJsonOrText } from "../../workloads/core/exchange.ts";
 import { MemberClient } from "../../workloads/core/member-client.ts";
 import { RpcError } from "../../workloads/core/rpc-error.ts";
 import { CallQueue, maxConcurrentBatches, maxSingleCalls } from "./call-queue.ts";
@@ -82,8 +82,18 @@ export class NodeRpc {
 
   constructor(endpoint: Endpoint) {
     this.endpoint = endpoint;
+    const probe = this.#post(JSON.stringify([{ jsonrpc: "2.0", id: 0, method: "eth_chainId", params: [] }]));
     // The extra connection is for GraphQL status queries.
-    this.#client = new MemberClient(endpoint, { connections: maxConcurrentBatches + maxSingleCalls + 1 });
+    this.#client = new MemberClient(endpoint, { connections: maxConcurrentBatches + maxSingleCalls + 1, probe });
+  }
+
+  #post(body: string): MemberRequest {
+    return {
+      method: "POST",
+      path: new URL(this.endpoint.url).pathname,
+      headers: { "content-type": "application/json" },
+      body,
+    };
   }
 
   /**
@@ -143,12 +153,7 @@ export class NodeRpc {
       const wasQueued = this.#submissions.isSingle && performance.now() - this.#lastResponseMs < respondingMs;
       throw new RpcTransportError("no time was left to send the request", { sent: false, timedOut: true, wasQueued });
     }
-    const exchange = this.#client.send({
-      method: "POST",
-      path: new URL(this.endpoint.url).pathname,
-      headers: { "content-type": "application/json" },
-      body: `[${batch.map(({ text }) => text).join(",")}]`,
-    });
+    const exchange = this.#client.send(this.#post(`[${batch.map(({ text }) => text).join(",")}]`));
     const attempt = (await this.#await(exchange, batch)) ?? this.#client.giveUp(exchange);
     if (attempt.kind === "failure") {
       throw new RpcTransportError(attempt.code, { sent: attempt.sent, timedOut: attempt.code === "timeout" });

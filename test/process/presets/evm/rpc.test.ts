@@ -9,11 +9,14 @@ import { NodeRpc } from "../../../../presets/evm/rpc.ts";
 let server: Server;
 let held: ServerResponse | undefined;
 let rpc: NodeRpc;
+let methods: string[];
 
 beforeEach(async () => {
   held = undefined;
+  methods = [];
   server = createServer(async (request, response) => {
     const [call] = JSON.parse(Buffer.concat(await request.toArray()).toString());
+    methods.push(call.method);
     if (call.method === "held") held = response;
     else response.end(JSON.stringify([{ id: call.id, result: "soon" }]));
   });
@@ -56,4 +59,10 @@ test("fails a call at the inactivity timeout if the node responds to no calls, e
 test("times out when the total timeout expires", async () => {
   const { answer } = await hold(minuteMs, 500);
   await expect(answer).rejects.toMatchObject({ timedOut: true });
+});
+
+test("a node that has dropped a connection is probed with a JSON-RPC call", async () => {
+  await hold(minuteMs, minuteMs);
+  server.closeAllConnections();
+  await expect.poll(() => methods, { timeout: 10_000 }).toContain("eth_chainId");
 });
