@@ -65,6 +65,12 @@ export async function serviceQuota(
   return parseAwsOutput(z.object({ Quota: z.object({ Value: z.number() }) }), result, args).Quota.Value;
 }
 
+/** Runs a command of the AWS CLI, and returns the strings that a JMESPath query selects from its response. */
+export async function queryAws(region: string, command: readonly string[], query: string): Promise<string[]> {
+  const args = [...command.toSpliced(2, 0, "--region", region), "--query", query, "--output", "json"];
+  return parseAwsOutput(z.array(z.string()), await runAwsOrThrow(args), args);
+}
+
 /**
  * Checks that a cluster has no experiment volumes left. After the cluster is deleted, such volumes would be orphaned
  * and still cost money.
@@ -73,9 +79,7 @@ export async function serviceQuota(
  */
 export async function requireNoVolumes(cluster: string, region: string): Promise<void> {
   const filters = [`Name=tag:${clusterTag},Values=${cluster}`, "Name=tag:ebs.csi.aws.com/cluster,Values=true"];
-  const query = ["--query", "Volumes[].VolumeId", "--output", "json"];
-  const args = ["ec2", "describe-volumes", "--region", region, "--filters", ...filters, ...query];
-  const volumes = parseAwsOutput(z.array(z.string()), await runAwsOrThrow(args), args);
+  const volumes = await queryAws(region, ["ec2", "describe-volumes", "--filters", ...filters], "Volumes[].VolumeId");
   if (volumes.length === 0) return;
   throw new EnvironmentError(
     `The cluster ${cluster} still has volumes of experiments: ${volumes.join(", ")}.`,

@@ -210,7 +210,8 @@ function createVolumeDriver(scope: ClusterScope, cluster: Cluster, nodes: NodeGr
  */
 function createVolumeRole(scope: ClusterScope, cluster: Cluster) {
   const { name, parent } = scope;
-  const issuer = cluster.identities.apply((identities) => identities[0]?.oidcs?.[0]?.issuer ?? "");
+  // During `pulumi destroy --run-program`, the outputs of a resource that does not exist are undefined.
+  const issuer = cluster.identities.apply((identities) => identities?.[0]?.oidcs?.[0]?.issuer ?? "");
   const provider = new OpenIdConnectProvider(
     `${name}-oidc`,
     { url: issuer, clientIdLists: ["sts.amazonaws.com"] },

@@ -1,11 +1,24 @@
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { isDeepStrictEqual } from "node:util";
 import type { EngineEvent } from "@pulumi/pulumi/automation/index.js";
 import { z } from "zod";
 import { costPrefix } from "../../eks/cost.ts";
-import { EnvironmentError, RunFailure } from "../../schema/errors.ts";
+import { EnvironmentError, messageOf, RunFailure } from "../../schema/errors.ts";
 import { runTask } from "../../toolchain/progress.ts";
-import { PulumiFailure, type PulumiSettings, runPulumi } from "../pulumi/pulumi-command.ts";
+import { restoreCheckpoint } from "../pulumi/checkpoint.ts";
+import { pulumiFolder } from "../pulumi/project.ts";
+import { PulumiFailure, type PulumiOptions, type PulumiSettings, runPulumi } from "../pulumi/pulumi-command.ts";
 import { pulumiFailureText } from "../pulumi/pulumi-errors.ts";
 import { resourceTracker } from "../pulumi/resource-tracker.ts";
+import {
+  type LockHolder,
+  lockHolders,
+  parseLockHolders,
+  requireStaleLock,
+  runningHolders,
+} from "../pulumi/stack-locks.ts";
 import type { Session } from "../terminal/session.ts";
 
 /** What an update would do, according to Pulumi. */
@@ -16,11 +29,38 @@ export interface StackPreview {
   readonly cost: string;
 }
 
+/** The output of `pulumi stack export`, with its secrets still encrypted. */
+export interface ExportedState {
+  readonly deployment?: unknown;
+}
+
+const project = "orrery-eks";
+
 const stackListSchema = z.array(z.object({ name: z.string(), resourceCount: z.int().default(0) }));
 const outputsSchema = z.object({
   images: z.record(z.string(), z.string()).default({}),
   ingress: z.string().optional(),
 });
+
+/**
+ * Opens a stack in a temporary project that has no program and no settings. In the real project, Pulumi would parse the
+ * settings even to destroy the stack.
+ */
+export async function withDetachedStack(
+  name: string,
+  pulumi: PulumiSettings,
+  session: Session,
+  use: (stack: ClusterStack) => Promise<void>,
+): Promise<void> {
+  const folder = await mkdtemp(join(tmpdir(), "orrery-eks-"));
+  try {
+    await writeFile(join(folder, "Pulumi.yaml"), `name: ${project}\nruntime: nodejs\n`);
+    const env = { ...pulumi.env, PULUMI_FALLBACK_TO_STATE_SECRETS_MANAGER: "true" };
+    await use(new ClusterStack(name, { ...pulumi, env, folder }, session));
+  } finally {
+    await rm(folder, { recursive: true });
+  }
+}
 
 /** The Pulumi stack of an EKS cluster. The `pulumi` and `orrery` CLIs can both operate on it. */
 export class ClusterStack {
@@ -72,7 +112,7 @@ export class ClusterStack {
         changes[op as keyof typeof changes].push(urn.split("::").at(-1) ?? urn);
     };
     await runTask(this.#session.console.progress, `preview stack ${this.name}`, () =>
-      this.#query(["preview", "--stack", this.name], onEvent),
+      this.#query(["preview", "--stack", this.name], { onEvent }),
     );
     return { changes, cost };
   }
@@ -82,14 +122,52 @@ export class ClusterStack {
     return outputsSchema.parse(JSON.parse(await this.#query(["stack", "output", "--json", "--stack", this.name])));
   }
 
-  /** The program must run, because it has the hook that protects volumes. */
-  async destroy(): Promise<void> {
-    await this.#change(["destroy", "--run-program"], "down");
+  /**
+   * Removes the lock of a killed command, and restores the checkpoint if the command left it empty.
+   *
+   * @throws RunFailure if a command is still running on the stack
+   */
+  async recoverFromKill(): Promise<void> {
+    const backend = this.#pulumi.env.PULUMI_BACKEND_URL ?? "";
+    const holders = (await lockHolders(backend, `${project}/${this.name}`)) ?? [];
+    // `pulumi cancel` needs a readable checkpoint, but a running command may be writing the file.
+    if (runningHolders(holders).length === 0) await restoreCheckpoint(this.name, backend, project);
+    if (holders.length > 0) await this.#unlock(holders);
   }
 
-  async #query(args: readonly string[], onEvent?: (event: EngineEvent) => void): Promise<string> {
+  async exportState(): Promise<ExportedState> {
+    return JSON.parse(await this.#query(["stack", "export", "--stack", this.name]));
+  }
+
+  /** @throws EnvironmentError if the state is no longer `expected`, because overwriting it could lose resources */
+  async replaceState(expected: ExportedState, deployment: unknown): Promise<void> {
+    if (!isDeepStrictEqual(await this.exportState(), expected))
+      throw new EnvironmentError(`Another command has changed the stack ${this.name}.`, "Run this command again.");
+    const input = JSON.stringify({ ...expected, deployment });
+    const write = () => this.#query(["stack", "import", "--stack", this.name], { input });
+    await write().catch(async (error: unknown) => {
+      const holders = parseLockHolders(messageOf(error)); // A remote backend reveals its locks only in this error.
+      if (holders.length === 0) throw error;
+      await this.#unlock(holders);
+      await write();
+    });
+  }
+
+  /** Deletes the resources without running the program, so the state must have no hooks. */
+  async destroy(): Promise<void> {
+    await this.#change(["destroy", "--run-program=false"], "down");
+  }
+
+  async #unlock(holders: readonly LockHolder[]): Promise<void> {
+    requireStaleLock(this.name, holders, await pulumiFolder(project));
+    await this.#query(["cancel", "--yes", "--stack", this.name]);
+    this.#session.console.warn(`stack ${this.name} was left locked by an interrupted command; removed the stale lock`);
+  }
+
+  async #query(args: readonly string[], options: Omit<PulumiOptions, "signal"> = {}): Promise<string> {
     const signal = this.#session.signals.command;
-    return await runPulumi(this.#pulumi, args, { signal, ...(onEvent && { onEvent }) }).catch((error: unknown) => {
+    signal.throwIfAborted();
+    return await runPulumi(this.#pulumi, args, { ...options, signal }).catch((error: unknown) => {
       signal.throwIfAborted();
       if (!(error instanceof PulumiFailure)) throw error;
       const what = `pulumi ${args.join(" ")} failed:\n${pulumiFailureText(error)}`;
@@ -106,7 +184,9 @@ export class ClusterStack {
       if (!console.terminal && op !== "same") console.info(`${op} ${urn.split("::").at(-1)}: done`);
     };
     const command = [...args, "--yes", "--skip-preview", "--stack", this.name];
-    await runPulumi(this.#pulumi, command, { signal: signals.command, onEvent }).catch((error: unknown) => {
+    signals.command.throwIfAborted();
+    // Pulumi receives Ctrl-C from the terminal. A second interrupt would make it abandon the creations in progress.
+    await runPulumi(this.#pulumi, command, { signal: signals.children, onEvent }).catch((error: unknown) => {
       if (!(error instanceof PulumiFailure)) throw error;
       const advice = `Resources of stack ${this.name} may exist and cost money. \`npx orrery eks ${subcommand} --stack ${this.name}\` continues.`;
       throw new RunFailure(`pulumi ${args[0]} did not complete:\n${pulumiFailureText(error)}\n${advice}`);

@@ -8,9 +8,9 @@ import { ifMissing } from "../../toolchain/files.ts";
  *
  * @param backend The URL of the Pulumi backend. Only file backends have these files.
  */
-export async function restoreCheckpoint(stack: string, backend = ""): Promise<void> {
+export async function restoreCheckpoint(stack: string, backend = "", project = "orrery"): Promise<void> {
   if (!backend.startsWith("file://")) return;
-  const file = fileURLToPath(`${backend}/.pulumi/stacks/orrery/${stack}.json`);
+  const file = fileURLToPath(`${backend}/.pulumi/stacks/${project}/${stack}.json`);
   if ((await sizeOf(file)) !== 0) return;
   if (((await sizeOf(`${file}.bak`)) ?? 0) > 0) await copyFile(`${file}.bak`, file);
   else await rm(file);

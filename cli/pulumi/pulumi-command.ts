@@ -30,7 +30,7 @@ export class PulumiFailure extends Error {
   }
 }
 
-interface PulumiOptions {
+export interface PulumiOptions {
   /** Interrupts pulumi, which exits after it has saved its state. */
   readonly signal?: AbortSignal;
   /** The text for pulumi's standard input. */

@@ -48,14 +48,16 @@ export function runningHolders(holders: readonly LockHolder[]): string[] {
 /**
  * Checks that all lock holders have exited, so that the lock can be removed safely.
  *
+ * @param folder The folder of the Pulumi project, if it is not the project of the experiments
  * @throws RunFailure if a holder is still running or is on another machine
  */
-export function requireStaleLock(stack: string, holders: readonly LockHolder[]): void {
+export function requireStaleLock(stack: string, holders: readonly LockHolder[], folder?: string): void {
   const running = runningHolders(holders);
   if (running.length === 0) return;
+  const pulumi = folder === undefined ? "pulumi" : `pulumi -C ${folder}`;
   throw new RunFailure(
     `The stack ${stack} is locked by ${running.join(" and ")}. Wait for it to finish; ` +
-      `if it never will, \`orrery env\` and \`pulumi cancel -s ${stack}\` remove its lock.`,
+      `if it never will, \`orrery env\` and \`${pulumi} cancel -s ${stack}\` remove its lock.`,
   );
 }
 

@@ -8,6 +8,8 @@ const resourceSchema = z.looseObject({
   inputs: z.unknown().optional(),
   outputs: z.unknown().optional(),
   provider: z.string().optional(),
+  parent: z.string().optional(),
+  dependencies: z.array(z.string()).optional(),
   delete: z.boolean().optional(),
   protect: z.boolean().optional(),
   retainOnDelete: z.boolean().optional(),
@@ -21,6 +23,12 @@ const stateSchema = z.looseObject({
 });
 /** Returns the resources in the `deployment` field of `pulumi stack export`. */
 export const resourcesIn = (deployment: unknown): StateResource[] => stateSchema.parse(deployment ?? {}).resources;
+
+/** Returns the resources that a command was creating when it was killed. */
+export function pendingCreationsIn(deployment: unknown): StateResource[] {
+  const { pending_operations: pending } = stateSchema.parse(deployment ?? {});
+  return pending.filter(({ type }) => type === "creating").map(({ resource }) => resource);
+}
 
 const namedSchema = z.object({ metadata: z.object({ name: z.string(), namespace: z.string().optional() }) });
 
@@ -42,7 +50,7 @@ export function recoverState(deployment: unknown) {
   for (const operation of state.pending_operations) {
     const { resource, type } = operation;
     if (type !== "creating" || resource.type.startsWith("pulumi:providers:")) continue;
-    const id = objectId(resource);
+    const id = objectId(resource) ?? resource.id; // The caller may have looked up the ID.
     if (id === undefined) remaining.push(operation);
     else resources = withCreated(resources, { ...resource, custom: true, id, outputs: resource.inputs });
   }

@@ -1,39 +1,26 @@
 import { existsSync } from "node:fs";
-import { readFile } from "node:fs/promises";
-import { delimiter, join } from "node:path";
+import { readFile, rm } from "node:fs/promises";
+import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { parse } from "yaml";
-import { checkout } from "../../support/checkout.ts";
 import { EmulatedAws, hasAwsEmulator } from "../../support/eks/emulated-aws.ts";
-import { writeProgram } from "../../support/toolchain.ts";
-
-const region = "eu-west-1";
-const required = ["--region", region, "--owner", "networks", "--ttl", "8h", "--api-access", "203.0.113.7/32"];
+import { region } from "../../support/eks/stub-resources.ts";
+import { requiredOptions as required, StubbedProject } from "../../support/eks/stubbed-project.ts";
 
 /** The real Pulumi engine and the real AWS CLI run here, but stubs replace Pulumi's providers. The tests share one stack. */
 describe.skipIf(!hasAwsEmulator)("orrery eks up and down", () => {
   let aws: EmulatedAws;
-  let cwd: string;
-  let env: NodeJS.ProcessEnv;
+  let project: StubbedProject;
 
   beforeAll(async () => {
     aws = await EmulatedAws.start();
-    cwd = await checkout(join(aws.folder, "checkout"));
-    const plugins = join(aws.folder, "plugins");
-    for (const name of ["aws", "kubernetes", "docker-build"])
-      await writeProgram(
-        join(plugins, `pulumi-resource-${name}`),
-        `exec node ${cwd}/test/support/eks/stub-provider.ts "$@"`,
-      );
-    env = { PATH: `${plugins}${delimiter}${aws.env.PATH}` };
+    project = await StubbedProject.create(aws);
   });
   afterAll(() => aws?.stop());
 
-  const orrery = (...args: string[]) => aws.run("node", ["cli/orrery.js", ...args], { cwd, env });
-  const pulumi = (command: string) =>
-    aws.run("sh", ["-c", `eval "$(node cli/orrery.js env)" && pulumi -C eks ${command} --stack orrery`], { cwd, env });
-  const stackFile = () => join(cwd, "eks/Pulumi.orrery.yaml");
-  const settings = async () => parse(await readFile(stackFile(), "utf8")).config?.["orrery-eks:cluster"];
+  const orrery = (...args: string[]) => project.orrery(args);
+  const pulumi = (command: string) => project.pulumi(command);
+  const settings = async () => parse(await readFile(project.stackFile, "utf8")).config?.["orrery-eks:cluster"];
   const resourceCount = async (): Promise<number> =>
     JSON.parse((await pulumi("stack export")).stdout).deployment.resources?.length ?? 0;
 
@@ -49,7 +36,7 @@ describe.skipIf(!hasAwsEmulator)("orrery eks up and down", () => {
       "zones=a,a",
     );
     expect(stderr).toMatch(/zones: lists a zone twice.*owner: is required.*ttl: is required.*apiAccess.0: .*prefix/s);
-    expect([code, aws.takeCalls(), existsSync(stackFile())]).toEqual([3, [], false]);
+    expect([code, aws.takeCalls(), existsSync(project.stackFile)]).toEqual([3, [], false]);
   });
 
   test("up shows the changes and the cost, and creates and stores nothing without approval", async () => {
@@ -102,10 +89,11 @@ describe.skipIf(!hasAwsEmulator)("orrery eks up and down", () => {
     await aws.cli(region, "ec2", "delete-volume", "--volume-id", volume);
   });
 
-  test("down deletes every resource, but only with approval", async () => {
+  test("down deletes every resource without the build contexts, but only with approval", async () => {
+    await rm(join(project.folder, "eks/.contexts"), { recursive: true });
     expect(await orrery("eks", "down")).toMatchObject({ code: 3, stderr: expect.stringContaining("add --yes") });
     const { code, stderr } = await orrery("eks", "down", "--yes");
-    expect([code, await resourceCount()], stderr).toEqual([0, 0]);
+    expect([code, await resourceCount(), await project.resources()], stderr).toEqual([0, 0, []]);
     expect((await orrery("eks", "down", "--stack", "other", "--yes")).code).toBe(3);
   });
 });

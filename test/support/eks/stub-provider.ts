@@ -1,11 +1,15 @@
 /**
- * A Pulumi plugin that stands for the AWS, Kubernetes and image providers. It creates nothing and returns its inputs,
- * so that the real Pulumi engine can run the cluster stack.
+ * A Pulumi plugin that stands for the AWS, Kubernetes and image providers. It lets the real Pulumi engine run
+ * the cluster stack, and keeps a file in `STUB_FOLDER` for each resource that exists. Two variables list resources by
+ * name: the creation and deletion of those in `STUB_FAIL` fails, and the creation of those in `STUB_HANG` never returns.
  */
+import { rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
+import { region, stubResources } from "./stub-resources.ts";
 import type { Values } from "./terraform-json.ts";
 
-const region = "eu-west-1";
+const { STUB_FOLDER: folder = "", STUB_FAIL: failing = "", STUB_HANG: hanging = "" } = process.env;
 const zones = [`${region}a`, `${region}b`];
 
 const functions: Readonly<Record<string, (inputs: Values) => Values>> = {
@@ -30,7 +34,7 @@ const computedOutputs: Readonly<Record<string, (inputs: Values) => Values>> = {
   }),
   Eip: () => ({ allocationId: "address" }),
   LaunchTemplate: () => ({ latestVersion: 1 }),
-  Role: () => ({ name: "role" }),
+  Role: ({ name }) => ({ arn: `arn:aws:iam::123456789012:role/${name}` }),
   Addon: ({ clusterName, addonName }) => ({
     arn: `arn:aws:eks:${region}:123456789012:addon/${clusterName}/${addonName}/1`,
   }),
@@ -38,15 +42,52 @@ const computedOutputs: Readonly<Record<string, (inputs: Values) => Values>> = {
   Image: ({ tags }) => ({ ref: `${tags}@sha256:${"0".repeat(64)}` }),
 };
 
+/** The inputs that the AWS plugin fills with a generated name. */
+const generatedNames: Readonly<Record<string, string>> = {
+  Role: "name",
+  LaunchTemplate: "name",
+  NodeGroup: "nodeGroupName",
+};
+
+const typeOf = (urn: string): string => urn.split("::")[2]?.split(":").at(-1) ?? "";
+const nameOf = (urn: string): string => urn.split("::").at(-1) ?? urn;
+const fileOf = (urn: string, id: string): string =>
+  join(folder, "resources", encodeURIComponent(`${typeOf(urn)} ${id}`));
+
 function outputsOf(urn: string, inputs: Values): Values {
-  const type = urn.split("::")[2]?.split(":").at(-1) ?? "";
-  return { arn: urn, ...inputs, ...computedOutputs[type]?.(inputs) };
+  return { arn: urn, ...inputs, ...computedOutputs[typeOf(urn)]?.(inputs) };
+}
+
+function failIfPlanted(urn: string): void {
+  if (failing.split(",").includes(nameOf(urn))) throw new Error(`planted failure of ${nameOf(urn)}`);
+}
+
+async function create(urn: string, inputs: Values): Promise<pulumi.provider.CreateResult> {
+  failIfPlanted(urn);
+  const id = await stubResources[typeOf(urn)]?.create(inputs);
+  if (id !== undefined) writeFileSync(fileOf(urn, id), "");
+  if (hanging.split(",").includes(nameOf(urn))) {
+    writeFileSync(join(folder, "hanging", nameOf(urn)), String(process.ppid));
+    await new Promise(() => {});
+  }
+  return { id: id ?? nameOf(urn), outs: outputsOf(urn, inputs) };
+}
+
+async function remove(id: string, urn: string): Promise<void> {
+  failIfPlanted(urn);
+  await stubResources[typeOf(urn)]?.delete?.(id);
+  rmSync(fileOf(urn, id), { force: true });
 }
 
 const provider: pulumi.provider.Provider = {
   version: "0.0.1",
   invoke: async (token, inputs) => ({ outputs: functions[token.split(":").at(-1) ?? ""]?.(inputs) }),
-  create: async (urn, inputs) => ({ id: urn.split("::").at(-1) ?? urn, outs: outputsOf(urn, inputs) }),
+  check: async (urn, _old, inputs) => {
+    const key = generatedNames[typeOf(urn)];
+    return { inputs: key === undefined ? inputs : { ...inputs, [key]: `${nameOf(urn)}-0a1b2c3` } };
+  },
+  create,
+  delete: remove,
   read: async (id, _urn, props) => ({ id, props }),
   update: async (_id, urn, _old, inputs) => ({ outs: outputsOf(urn, inputs) }),
   diff: async (_id, _urn, old, inputs) => {
