@@ -1,7 +1,8 @@
-import { mkdir, readdir, readFile, rm } from "node:fs/promises";
+import { mkdir, readdir, readFile, rm, symlink } from "node:fs/promises";
 import { delimiter, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { type ExecResult, exec } from "../../../toolchain/exec.ts";
+import { OrreryHome } from "../../../toolchain/home.ts";
 import { checkout } from "../checkout.ts";
 import { writeProgram } from "../toolchain.ts";
 import type { EmulatedAws } from "./emulated-aws.ts";
@@ -38,7 +39,9 @@ export class StubbedProject {
     const script = `exec node ${project.folder}/test/support/eks/stub-provider.ts "$@"`;
     for (const name of ["aws", "kubernetes", "docker-build"])
       await writeProgram(join(project.#stubs, `pulumi-resource-${name}`), script);
-    for (const name of ["resources", "hanging"]) await mkdir(join(project.#stubs, name));
+    for (const name of ["resources", "hanging", "cache"]) await mkdir(join(project.#stubs, name));
+    // With a Kubernetes plugin on PATH, every command prunes the Go caches, so the project shares only the tools.
+    await symlink(OrreryHome.fromEnvironment().tools, join(project.#stubs, "cache/tools"));
     return project;
   }
 
@@ -79,7 +82,8 @@ export class StubbedProject {
 
   #run(program: string, args: readonly string[], env: NodeJS.ProcessEnv): Promise<ExecResult> {
     const path = `${this.#stubs}${delimiter}${this.#aws.env.PATH}`;
-    return this.#aws.run(program, args, { cwd: this.folder, env: { PATH: path, STUB_FOLDER: this.#stubs, ...env } });
+    const stubbed = { PATH: path, STUB_FOLDER: this.#stubs, ORRERY_CACHE: join(this.#stubs, "cache") };
+    return this.#aws.run(program, args, { cwd: this.folder, env: { ...stubbed, ...env } });
   }
 }
 
