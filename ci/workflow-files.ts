@@ -29,7 +29,10 @@ export async function workflowFiles(
   const cards = chains.map(cardFileOf);
   const cardJob = cards.length === 0 ? "" : `${await fill("report-card-job.yml", cards)}\n`;
   const withoutCards = experiments.filter((file) => !cards.includes(file));
-  const run = (await fill("run-workflow.yml", withoutCards)).replace(/^jobs:\n/m, (line) => line + cardJob);
+  const run = (await fill("run-workflow.yml", withoutCards)).replace(
+    /^jobs:\n/m,
+    (line) => line + cardJob.replaceAll(/^(?=.)/gm, "  "),
+  );
   const folder = join(project, ".github/workflows");
   const studies = chains.map((file) => [resolve(cardFileOf(file)), cardStudyOf(file)] as const);
   return new Map([
