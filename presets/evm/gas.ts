@@ -51,39 +51,53 @@ export class GasEstimator {
    * estimate on a chain that charges more. The margin shrinks if a block could not hold it.
    */
   limitFor(account: Account, sample: TransactionContent): Promise<GasCost> {
-    return GasCost.measure(sample.gas, async () => {
-      const estimate = await this.estimate(account, sample);
-      const withMargin = estimate <= sample.gas ? sample.gas : 2 * estimate;
-      return Math.max(estimate, Math.min(withMargin, this.#chain.maxGas));
-    });
+    return GasCost.measure(
+      sample.gas,
+      () => this.estimate(account, sample),
+      (estimate) => {
+        const withMargin = estimate <= sample.gas ? sample.gas : 2 * estimate;
+        return Math.max(estimate, Math.min(withMargin, this.#chain.maxGas));
+      },
+    );
   }
 }
 
 /** A measured cost that can change during a run: at a fork, or on a rollup with the price of its base chain. */
 export class GasCost {
   readonly #measure: () => Promise<number>;
-  #value: number;
+  readonly #withMargin: (measured: number) => number;
+  #measured: number;
   #refreshing: Promise<void> | undefined;
   #lastProblem: string | undefined;
 
-  private constructor(value: number, measure: () => Promise<number>) {
-    this.#value = value;
+  private constructor(measured: number, measure: () => Promise<number>, withMargin: (measured: number) => number) {
+    this.#measured = measured;
+    this.#withMargin = withMargin;
     this.#measure = measure;
   }
 
   /** @param assumed The value on Ethereum, for nodes that give no estimate */
-  static async measure(assumed: number, measure: () => Promise<number>): Promise<GasCost> {
+  static async measure(
+    assumed: number,
+    measure: () => Promise<number>,
+    withMargin = (measured: number) => measured,
+  ): Promise<GasCost> {
     try {
-      return new GasCost(await measure(), measure);
+      return new GasCost(await measure(), measure, withMargin);
     } catch (error) {
       if (!(error instanceof RpcError)) throw error;
       log("warn", "gas cannot be estimated, so Ethereum's costs are assumed", { problem: error.message });
-      return new GasCost(assumed, measure);
+      return new GasCost(assumed, measure, withMargin);
     }
   }
 
+  get measured(): number {
+    return this.#measured;
+  }
+
+  /** The cost with its margin. */
   get value(): number {
-    return this.#value;
+    return this.#withMargin(this.#measured);
   }
 
   /** Measures the cost again, and keeps the last value if no node gives an estimate. Concurrent callers share a request. */
@@ -99,20 +113,20 @@ export class GasCost {
    * distinguish exhausted gas from other reverts.
    */
   async send(send: (gas: number) => Promise<Outcome>, { remainingMs }: Deadline): Promise<Outcome> {
-    const offered = this.#value;
+    const offered = this.value;
     const outcome = await send(offered);
     if (outcome.code !== "gas" && outcome.code !== "reverted") return outcome;
-    if (this.#value === offered) await this.refresh();
+    if (this.value === offered) await this.refresh();
     // A lower limit helps only after a rejection, when blocks have become smaller.
-    const mayHelp = outcome.code === "gas" ? this.#value !== offered : this.#value > offered;
+    const mayHelp = outcome.code === "gas" ? this.value !== offered : this.#measured > offered;
     if (!mayHelp || remainingMs() <= 0) return outcome;
-    const repeated = await send(this.#value);
+    const repeated = await send(this.value);
     return { ...repeated, attempts: outcome.attempts + repeated.attempts };
   }
 
   async #update(): Promise<void> {
     try {
-      this.#value = await this.#measure();
+      this.#measured = await this.#measure();
     } catch (error) {
       const problem = messageOf(error);
       if (problem !== this.#lastProblem) log("warn", "gas cannot be estimated, so the last limit is kept", { problem });

@@ -68,7 +68,7 @@ export async function connectEvm(spec: RunSpec, options: ConnectOptions, load: E
 
     const sender = new Sender(chain, nodes, wallet.accounts, inclusions);
     const connection = { chain, wallet, sender, senderOf, preparation, estimator, closed: closed.signal };
-    const { operations, trials, unusual } = await createOperations(spec, options, load, connection);
+    const { operations, trials, estimates, unusual } = await createOperations(spec, options, load, connection);
     // The first account must be in no other transaction of the block that shows its fee.
     if (others.length === 0) await preparation.tryOperations([first], trials);
     const [probe] = await Promise.all([
@@ -77,7 +77,7 @@ export async function connectEvm(spec: RunSpec, options: ConnectOptions, load: E
     ]);
     const feeMismatch = probe && (await findFeeMismatch(ledger, load.endpoints, probe));
     await preparation.requireFunds(wallet.accounts, Math.max(0, ...[...trials.values()].map(({ gas }) => gas)));
-    const loadGas = plannedGas(spec, (name) => trials.get(name)?.gas ?? 0);
+    const loadGas = plannedGas(spec, (name) => estimates.get(name) ?? trials.get(name)?.gas ?? 0);
     await preparation.requireLoadFunds(wallet.accounts, loadGas / wallet.addresses.length);
     const rejectedForms = await unusual?.findAcceptedForms();
     const request = { method: "POST", path: "/eth_sendRawTransaction" };
@@ -134,16 +134,18 @@ async function createOperations(spec: RunSpec, { worker }: ConnectOptions, load:
   const route = publicRoute(chain);
   const operations: Record<string, Operation> = {};
   const trials = new Map<string, TransactionContent>();
+  const estimates = new Map<string, number>();
   for (const name of load.operations.filter((one) => one !== "unusual")) {
     const { sample, trial = sample, next } = contents[name];
     const limit = await estimator.limitFor(first, sample);
     trials.set(name, { ...trial, gas: limit.value });
+    estimates.set(name, limit.measured);
     operations[name] = withoutEarlierTimes((context) => {
       const content = next(context);
       return limit.send((gas) => sender.send({ ...content, gas }, route, context), context);
     });
   }
-  if (!load.operations.includes("unusual")) return { operations, trials };
+  if (!load.operations.includes("unusual")) return { operations, trials, estimates };
 
   const keySeed = Buffer.concat([first.key, Buffer.from(spec.run)]);
   const costs = await watchCosts(estimator, first, closed);
@@ -151,7 +153,7 @@ async function createOperations(spec: RunSpec, { worker }: ConnectOptions, load:
   const unusual = new UnusualOperation({ chain, sender, senderOf, factory, costs, seed: spec.seed, keySeed });
   trials.set("unusual", unusual.trial());
   operations.unusual = withoutEarlierTimes((context) => unusual.send(context));
-  return { operations, trials, unusual };
+  return { operations, trials, estimates, unusual };
 }
 
 type Wallet = Awaited<ReturnType<typeof openWallet>>;

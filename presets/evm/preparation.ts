@@ -78,12 +78,18 @@ export class Preparation {
     let open = poor.map((address) => transferContent(address, share));
     for (let window = fundedAtOnce; open.length > 0; ) {
       const transfers = open.slice(0, window);
-      const results = await Promise.allSettled(transfers.map((transfer) => this.#send(funder, transfer, step, limit)));
+      const offered = this.#chain.tip ?? this.#chain.gasPrice;
+      // A full pool also calls a transaction too cheap, so only the first of a window may raise the fees.
+      const results = await Promise.allSettled(
+        transfers.map((transfer, index) => this.#send(funder, transfer, step, limit, index === 0)),
+      );
+      const hasRaisedFees = (this.#chain.tip ?? this.#chain.gasPrice) > 2n * offered;
       const rejected = transfers.filter((_, index) => results[index]?.status === "rejected");
       const [failure] = results.filter((one) => one.status === "rejected");
       if (failure !== undefined && (transfers.length === 1 || this.#deadline.remainingMs() < pollMs))
         throw failure.reason;
-      if (failure !== undefined) window = transfers.length - rejected.length || Math.ceil(transfers.length / 2);
+      if (failure !== undefined && !hasRaisedFees)
+        window = transfers.length - rejected.length || Math.ceil(transfers.length / 2);
       open = [...rejected, ...open.slice(transfers.length)];
     }
   }
@@ -190,12 +196,19 @@ export class Preparation {
   }
 
   /** Sends a transaction, waits for its block, and returns its hash. The transaction is sent again while the pool is full. */
-  async #send(account: Account, content: TransactionContent, step: string, knownLimit?: GasCost): Promise<string> {
+  async #send(
+    account: Account,
+    content: TransactionContent,
+    step: string,
+    knownLimit?: GasCost,
+    mayRaiseFees = true,
+  ): Promise<string> {
     const limit = knownLimit ?? (await this.#estimator.limitFor(account, content));
     const sendWith = (gas: number) =>
       this.#senderOf(account).send({ ...content, gas }, publicRoute(this.#chain), this.#deadline);
+    const send = () => limit.send(sendWith, this.#deadline);
     for (;;) {
-      const outcome = await this.#chain.findAcceptedFees(() => limit.send(sendWith, this.#deadline));
+      const outcome = await (mayRaiseFees ? this.#chain.findAcceptedFees(send) : send());
       const { ok, code, message = code, transaction = "" } = outcome;
       if (ok) return transaction;
       if (code === "no_status")

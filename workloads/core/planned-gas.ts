@@ -4,9 +4,9 @@ import type { RunSpec } from "../../schema/run/spec.ts";
 const shortBlockMs = 1_000;
 
 /**
- * Estimates the gas that the whole load requests.
+ * Estimates the gas that the whole load pays for.
  *
- * @param gasOf Returns the gas limit of an operation, or 0 if it sends no transaction of the preset
+ * @param gasOf Returns the gas that an operation pays for, or 0 if it sends no transaction of the preset
  */
 export function plannedGas({ arrival, phases, operations }: RunSpec, gasOf: (operation: string) => number): number {
   const perMs =

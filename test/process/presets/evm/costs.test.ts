@@ -136,3 +136,18 @@ test("funds that cover the trials but not the load are refused", async (context)
   await network.chain.call("anvil_setBalance", funderAddress, hex(40_000_000n * price));
   await expect(network.connect()).rejects.toThrow(/its share of the load may cost.*network.chain.fundFrom/);
 });
+
+test("a small pool that calls further transactions underpriced does not raise the fees", async (context) => {
+  const network = await evmNetwork(context, { operations: { transfer: 1 } });
+  const tips: number[] = [];
+  network.intercept(async ({ method, params: [raw] }, forward, chain) => {
+    if (method !== "eth_sendRawTransaction") return await forward();
+    const { from, nonce, maxPriorityFeePerGas } = Transaction.from(String(raw));
+    tips.push(Number(maxPriorityFeePerGas));
+    if (nonce > 1 + Number(await chain.call("eth_getTransactionCount", from, "latest")))
+      throw new Error("transaction underpriced");
+    return await forward();
+  });
+  await network.connect();
+  expect(Math.max(...tips)).toBeLessThan(2 * Math.min(...tips));
+});
