@@ -10,7 +10,7 @@ import { digestOf } from "./transaction-watch.ts";
 
 /** The maximum number of heights to compare. An archive must have every block, so it gets more than a sample. */
 const maxHeights = { sample: 32, archive: 1_024 };
-/** The number of heights that are requested again if an archive fails to return them. */
+/** The number of heights that are requested again at a time if an archive fails to return them. */
 const maxRetriedHeights = 4;
 /** No further height is started after this time, so that the retries fit within `finishLimitMs`. */
 const firstPassLimitUs = 6_000_000;
@@ -82,16 +82,18 @@ class EarlierHistory {
     }
   }
 
-  /** Describes a failure that persists, if there is one. Only a few heights are retried, because a rate limit can be the cause. */
+  /** Describes a failure that persists, if there is one. Only a few heights are retried at a time, because a rate limit can be the cause. */
   async retryFailures(clock: Clock): Promise<string | undefined> {
     const untilUs = clock.nowUs() + finalReadRetry.limitUs;
-    let heights = [...this.#failures.keys()].slice(0, maxRetriedHeights);
-    while (heights.length > 0 && clock.nowUs() < untilUs && this.#members.some(({ canRead }) => canRead)) {
+    let failedAgain: number[] = [];
+    while (this.#failures.size > 0 && clock.nowUs() < untilUs) {
       await sleepUntil(clock, clock.nowUs() + finalReadRetry.everyUs);
+      if (!this.#members.some(({ canRead }) => canRead)) break;
+      const heights = [...new Set([...failedAgain, ...this.#failures.keys()])].slice(0, maxRetriedHeights);
       await Promise.all(heights.map((height) => this.compare(height)));
-      heights = heights.filter((height) => this.#failures.has(height));
+      failedAgain = heights.filter((height) => this.#failures.has(height));
     }
-    const [unreadable] = heights;
+    const [unreadable] = failedAgain;
     return unreadable === undefined ? undefined : this.#failures.get(unreadable);
   }
 }

@@ -37,3 +37,14 @@ test.each([
   const { states } = await judgeSimulated(wipedChain(listed));
   expect([states.agreement, states.retention]).toEqual(expected);
 });
+
+test("brief failures at other heights do not hide a block that can never be read", async () => {
+  const chain = wipedChain(failingTimes(Number.POSITIVE_INFINITY));
+  const { contentsOf } = chain;
+  const failingOnce = new Set([1, 5, 9, 13, 17]);
+  chain.contentsOf = (height, member, planned) => {
+    if (member === "2" && failingOnce.delete(height)) throw new Error("too many requests");
+    return contentsOf?.(height, member, planned) ?? [];
+  };
+  expect((await judgeSimulated(chain)).states.retention).toBe("unknown");
+});
