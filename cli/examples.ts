@@ -30,29 +30,31 @@ export function exampleGroups(): [heading: string, names: string[]][] {
 export interface ExampleCopy {
   /** The contents of the files to write, by path. */
   readonly files: Map<string, string>;
-  /** The experiment of a study, if the working directory already has it. */
-  readonly reused?: string;
+  /** The files of the user that take the place of the example's own. */
+  readonly reused: readonly string[];
 }
 
 /** Returns the files that an example needs in the working directory. A study runs the user's experiment, if it exists. */
 export function exampleCopy(file: string): ExampleCopy {
   const text = readExample(file);
-  if (!isStudy(text)) return { files: experimentFiles(file) };
+  if (!isStudy(text)) return experimentCopy(file);
   const study = [resolve(file), text] as const;
   const [, experiment = ""] = /^experiment: (\S+)/m.exec(text) ?? [];
-  return existsSync(experiment)
-    ? { files: new Map([study]), reused: experiment }
-    : { files: new Map([study, ...experimentFiles(experiment)]) };
+  if (existsSync(experiment)) return { files: new Map([study]), reused: [experiment] };
+  const { files, reused } = experimentCopy(experiment);
+  return { files: new Map([study, ...files]), reused };
 }
 
-/** Variants of an example share included files, so a file that already exists with the same contents is skipped. */
-function experimentFiles(experiment: string): Map<string, string> {
+/** Variants of an example share included files, so an included file that already exists is kept. */
+function experimentCopy(experiment: string): ExampleCopy {
   const included = [...readExample(experiment).matchAll(/!file ([\w./-]+)/g)].map(([, file = ""]) => file);
-  const missing = included.filter((file) => !existsSync(file) || readFileSync(file, "utf8") !== readExample(file));
-  return new Map([
+  const missing = included.filter((file) => !existsSync(file));
+  const reused = included.filter((file) => existsSync(file) && readFileSync(file, "utf8") !== readExample(file));
+  const files = new Map([
     [resolve(experiment), exampleWithSchemaPath(experiment)],
     ...missing.map((file) => [resolve(file), readExample(file)] as const),
   ]);
+  return { files, reused };
 }
 
 /** Returns an example with a relative path to the JSON Schema, which editors use for completion and validation. */

@@ -49,7 +49,8 @@ export const command = new Command()
     }
     const project = packageFolder(process.cwd());
     const experiment = existing ?? `${system}.yaml`;
-    const { files, reused }: ExampleCopy = existing === undefined ? exampleCopy(experiment) : { files: new Map() };
+    const { files, reused }: ExampleCopy =
+      existing === undefined ? exampleCopy(experiment) : { files: new Map(), reused: [] };
     // A workflow that ran only the default example would pass without testing the user's own network.
     const tested = [...new Set([...(args.length === 0 ? readdirSync(".").filter(isExperimentFile) : []), experiment])];
     const chains: string[] = [];
@@ -76,7 +77,7 @@ export const command = new Command()
       for (const problem of await runnerProblems(project)) console.warn(problem);
     }
     const install = isNew ? "npm install && " : "";
-    if (reused !== undefined) console.info(`${experiment} uses your existing ${reused}, which is unchanged`);
+    for (const file of reused) console.info(`${experiment} uses your existing ${file}, which was not overwritten`);
     console.result(`written: ${written.join(", ")}\n${nextSteps(experiment, install)}`, written);
   });
 

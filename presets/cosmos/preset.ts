@@ -61,9 +61,15 @@ export const cosmos: BuiltInPreset<typeof fields> = {
   haltLine: (proposal) => `UPGRADE \\\\?"${proposal.replaceAll(/[^\w -]/g, "\\$&")}\\\\?" NEEDED`,
   problems: ({ denom, feeDenom, sendDenom }) =>
     collectFindings(
-      [denom, feeDenom].includes(sendDenom) && {
+      feeDenom === sendDenom &&
+        denom !== sendDenom && {
+          path: "network.chain.feeDenom",
+          rule: "it must differ from `sendDenom`, whose balances are predicted without fees.",
+          fix: { "network.chain.feeDenom": null },
+        },
+      denom === sendDenom && {
         path: "network.chain.sendDenom",
-        rule: "it must differ from `denom` and `feeDenom`, because rewards, fees and slashing change those balances.",
+        rule: "it must differ from `denom`, because rewards, fees and slashing change those balances.",
         fix: { "network.chain.sendDenom": [denom, feeDenom].includes("utest") ? "uload" : "utest" },
       },
     ),

@@ -165,6 +165,7 @@ export const mistakes: readonly Mistake[] = [
   ["custom", chain({ preset: "cosmos", prefix: "Wasm" })],
   ["custom", chain({ preset: "cosmos", denom: "1" })],
   ["custom", { "network.chain": { preset: "cosmos", denom: "utest" } }],
+  ["custom", { "network.chain": { preset: "cosmos", feeDenom: "utest" } }],
   ["custom", { actions: [{ at: "1s", upgrade: { image: "node:2", proposal: "v2" } }] }],
   [
     "custom",

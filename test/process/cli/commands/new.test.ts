@@ -110,13 +110,14 @@ test("`orrery new` copies an example together with its connector", async () => {
   expect(stdout, stderr).toMatch(/connectors\/litecoin.ts.*\nrun it: npm install && /);
 });
 
-test("`orrery new` reuses the files that two examples share, but fails if the user has modified one of them", async () => {
+test("`orrery new` reuses the files that two examples share, and says so if the user has modified one of them", async () => {
   const write = (name: string) => execute(process.execPath, [resolve("cli/orrery.js"), "new", name], { cwd });
   expect((await write("litecoin")).stdout).toContain("setup/litecoin.conf");
   expect((await write("litecoin-double-spend")).stdout).toContain("written: litecoin-double-spend.yaml\n");
   await rm(join(cwd, "litecoin.yaml"));
   await writeFile(join(cwd, "setup/litecoin.conf"), "changed");
-  expect((await write("litecoin")).stderr).toMatch(/setup\/litecoin\.conf.*already exists/s);
+  expect((await write("litecoin")).stderr).toContain("litecoin.yaml uses your existing setup/litecoin.conf");
+  expect(await readFile(join(cwd, "setup/litecoin.conf"), "utf8")).toBe("changed");
 });
 
 test("`orrery new` copies a study together with its experiment and the experiment's files", async () => {

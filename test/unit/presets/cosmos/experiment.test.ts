@@ -29,7 +29,7 @@ test("the preset has the requests and whole answers of cometbft, and its own ope
 
 test.each([
   [{ preset: "cosmos", denom: "utest" }, /sendDenom.*must differ/s],
-  [{ preset: "cosmos", feeDenom: "utest" }, /sendDenom.*must differ/s],
+  [{ preset: "cosmos", feeDenom: "utest" }, /feeDenom.*must differ/s],
   [{ preset: "cosmos", fundFrom: "00" }, /fundFrom.*needs the evm preset/s],
   [{ preset: "evm", final: "head", prefix: "wasm" }, /prefix.*needs the cosmos preset/s],
   [{ preset: "cosmos", final: "finalized" }, /no tag finalized/],
