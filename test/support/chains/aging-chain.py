@@ -19,26 +19,26 @@ database = sqlite3.connect("/data/chain.db", check_same_thread=False, isolation_
 lock = threading.RLock()
 
 
-def query(statement, *values):
+def query(statement: str, *values: int | str) -> tuple | None:
     with lock:
         return database.execute(statement, values).fetchone()
 
 
-def head():
+def head() -> int:
     return query("select coalesce(max(height), 0) from blocks")[0]
 
 
-def hash_of(height):
+def hash_of(height: int) -> str:
     return hashlib.sha256(b"%d" % height).hexdigest() if height else ""
 
 
-def grow(count):
+def grow(count: int) -> None:
     with lock:
         for height in range(head() + 1, head() + 1 + count):
             query("insert into blocks values (?, ?)", height, json.dumps([f"reward-{height}"]))
 
 
-def block(height):
+def block(height: int) -> str | None:
     row = query("select body from blocks where height = ?", height)
     return row and json.dumps({"hash": hash_of(height), "parent": hash_of(height - 1), "body": json.loads(row[0])})
 
@@ -47,13 +47,13 @@ class Handler(BaseHTTPRequestHandler):
     protocol_version = "HTTP/1.1"
     disable_nagle_algorithm = True
 
-    def respond(self, text):
+    def respond(self, text: str | None) -> None:
         self.send_response_only(404 if text is None else 200)
         self.send_header("Content-Length", str(len(text or "")))
         self.end_headers()
         self.wfile.write((text or "").encode())
 
-    def do_GET(self):
+    def do_GET(self) -> None:
         if self.path.startswith("/blocks/"):
             self.respond(block(int(self.path.split("/")[2])))
         elif self.path.startswith("/keys/"):
@@ -65,7 +65,7 @@ class Handler(BaseHTTPRequestHandler):
         else:
             self.respond(json.dumps({"height": head()}))
 
-    def do_PUT(self):
+    def do_PUT(self) -> None:
         value = self.rfile.read(int(self.headers["Content-Length"])).decode()
         query("replace into entries values (?, ?, ?)", self.path, value, head())
         self.respond("")
