@@ -53,6 +53,9 @@ export async function watchFees(nodes: readonly NodeRpc[], signal: AbortSignal):
     for (let underpriced: Outcome | undefined; ; ) {
       const offered = chain.tip ?? chain.gasPrice;
       const outcome = await send();
+      // The suggestion follows recent blocks, so it can exceed the minimum now and fall below it later.
+      if (outcome.ok && minimum < offered) minimum = offered;
+      Object.assign(chain, atLeast(chain, minimum));
       // A node's cap on fees can end the search, but the minimum is the cause.
       if (outcome.code === "refused") return underpriced ?? outcome;
       if (outcome.code !== "underpriced" || offered >= highestMinimum) return outcome;

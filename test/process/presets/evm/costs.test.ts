@@ -88,6 +88,18 @@ describe.concurrent("the load adapts to", () => {
     expect(failuresIn(await (await network.connect()).sendAll())).toEqual([]);
   });
 
+  test("a minimum price that the nodes suggest only before the load", async (context) => {
+    const network = await evmNetwork(context, { operations: { transfer: 1 } });
+    const pool = rejecting((one) => Number(one.maxPriorityFeePerGas) < 30e9 && "transaction underpriced");
+    const suggest = vi.fn(() => hex(40e9));
+    const isSuggestion = (method: string) => ["eth_gasPrice", "eth_maxPriorityFeePerGas"].includes(method);
+    network.intercept((call, ...rest) => (isSuggestion(call.method) ? suggest() : pool(call, ...rest)));
+    const { sendAll } = await network.connect();
+    suggest.mockClear().mockReturnValue(hex(1e9));
+    await vi.waitUntil(() => suggest.mock.calls.length > 2, 20_000);
+    expect(failuresIn(await sendAll())).toEqual([]);
+  });
+
   test("small balances on a chain without fees", async (context) => {
     const network = await evmNetwork(context, { hardfork: "berlin", operations: { transfer: 1 } });
     await network.chain.call("anvil_setMinGasPrice", "0x0");
