@@ -43,7 +43,7 @@ export function checkReplicationValidity(run: Run, replication: ReplicationStats
   if (replication.all.unknown > 0) warnAboutMissedWrites(run, replication, findings);
   if (judged.length === 0) checkStillReplicating(run, replication, findings);
   checkSampleSize(judged, replication, system, findings);
-  checkObserverLag(judged, replication, run.workers, findings);
+  checkObserverLag(judged, replication, run, findings);
   const of = (wanted: string) =>
     findings.all.flatMap(({ severity, text, fix }) => (severity === wanted ? { text, fix } : []));
   return { unknown: of("failure"), warnings: of("warning") };
@@ -117,10 +117,10 @@ function checkSampleSize(
 function checkObserverLag(
   judged: readonly Objective[],
   replication: ReplicationStats,
-  workers: readonly WorkerData[],
+  run: Run,
   findings: CheckFindings,
 ): void {
-  const members = workers.flatMap((worker) => worker.result.replication?.members ?? []);
+  const members = run.workers.flatMap((worker) => worker.result.replication?.members ?? []);
   const lagMs = Math.max(0, ...members.map((member) => member.lagMs?.p99 ?? 0));
   if (lagMs <= maxFeedLagMs) {
     return;
@@ -131,7 +131,7 @@ function checkObserverLag(
     return value !== undefined && max !== undefined && value > max && lagMs > validityThresholds.maxOwnShare * value;
   });
   const text = `reports waited ${formatMs(lagMs)} (p99) in the feed or the driver`;
-  if (affected.length === 0) warnAboutInflatedTimes(replication, workers, findings);
+  if (affected.length === 0) warnAboutInflatedTimes(replication, run, findings);
   for (const { metric } of affected) {
     findings.failure(`the objective on ${metric} is missed, but ${text}.`, fixes.relieve);
   }
@@ -141,14 +141,12 @@ function checkObserverLag(
  * Warns if late reports may account for a notable part of a member's replication times. A time cannot include a delay
  * that is longer than itself: a driver that processes the backlog of a failover reads the acknowledgments late as well.
  */
-function warnAboutInflatedTimes(
-  { members }: ReplicationStats,
-  workers: readonly WorkerData[],
-  findings: CheckFindings,
-): void {
+function warnAboutInflatedTimes({ members }: ReplicationStats, { workers, spec }: Run, findings: CheckFindings): void {
+  // The operations that waited during a fault complete in one burst, which delays their reports even on an idle machine.
+  const examined = spec.faults.length === 0 ? (["p50", "p99"] as const) : (["p50"] as const);
   const feeds = workers.flatMap((worker) => worker.result.replication?.members ?? []);
   const inflated = members.flatMap(({ endpoint: { ordinal, pod }, percentiles }) =>
-    (["p50", "p99"] as const).flatMap((percentile) => {
+    examined.flatMap((percentile) => {
       const timeMs = percentiles[percentile] ?? Number.POSITIVE_INFINITY;
       const lagsMs = feeds.filter((feed) => feed.ordinal === ordinal).map(({ lagMs }) => lagMs?.[percentile] ?? 0);
       const lagMs = Math.max(0, ...lagsMs);

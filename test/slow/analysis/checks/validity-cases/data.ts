@@ -270,17 +270,28 @@ export const dataCases: Cases = {
       ],
       [
         "the members' reports lagged, but the objective is met",
-        replication(slowReports, { metric: "replication.p50", max: "1s" }),
+        { ...replication(slowReports, { metric: "replication.p50", max: "1s" }), killAtMs: null },
+      ],
+      [
+        "most reports lagged in a run with a fault",
+        {
+          ...replication({ members: { lagMs: { p50: 30, p99: 50, max: 80 } } }, minReplicatedRatio(1)),
+          killAtMs: 4_000,
+        },
       ],
     ],
     passes: [
       [
+        "only the slowest reports lagged in a run with a fault",
+        { ...replication(slowReports, minReplicatedRatio(1)), killAtMs: 4_000 },
+      ],
+      [
         "the members' reports lagged together with the acknowledgments, so the times stayed short",
-        replication({ ...slowReports, delayMs: () => 2 }, minReplicatedRatio(1)),
+        { ...replication({ ...slowReports, delayMs: () => 2 }, minReplicatedRatio(1)), killAtMs: null },
       ],
       [
         "the members' reports lagged by a small part of the times",
-        replication({ ...slowReports, delayMs: () => 900 }, minReplicatedRatio(1)),
+        { ...replication({ ...slowReports, delayMs: () => 900 }, minReplicatedRatio(1)), killAtMs: null },
       ],
       [
         "some writes never reached a member",
