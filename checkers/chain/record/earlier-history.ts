@@ -12,6 +12,8 @@ import { digestOf } from "./transaction-watch.ts";
 const maxHeights = { sample: 32, archive: 1_024 };
 /** The number of heights that are requested again at a time if an archive fails to return them. */
 const maxRetriedHeights = 4;
+/** No further height is started with this many failures, because each of them needs a retry. */
+const maxFailures = maxHeights.sample;
 /** No further height is started after this time, so that the retries fit within `finishLimitMs`. */
 const firstPassLimitUs = 6_000_000;
 
@@ -28,7 +30,7 @@ export async function compareEarlierHistory(
   const history = new EarlierHistory(members, total);
   const untilUs = clock.nowUs() + firstPassLimitUs;
   await mapLimited(spreadHeights(total, maxHeights[chain?.isArchive ? "archive" : "sample"]), async (height) => {
-    if (clock.nowUs() < untilUs) await history.compare(height);
+    if (clock.nowUs() < untilUs && history.failureCount < maxFailures) await history.compare(height);
   });
   const unreadable = chain?.isArchive ? await history.retryFailures(clock) : undefined;
   return { ...history.differences, earlierHeights: { total, compared: history.compared, unreadable } };
@@ -57,6 +59,10 @@ class EarlierHistory {
     this.#lastHeight = lastHeight;
   }
 
+  get failureCount(): number {
+    return this.#failures.size;
+  }
+
   async compare(height: number): Promise<void> {
     const synced = this.#members.filter(({ canRead, final }) => canRead && final > this.#lastHeight);
     const answers = await Promise.all(
@@ -82,18 +88,15 @@ class EarlierHistory {
     }
   }
 
-  /** Describes a failure that persists, if there is one. Only a few heights are retried at a time, because a rate limit can be the cause. */
+  /** Describes a failure that remains, if there is one. Only a few heights are retried at a time, because a rate limit can be the cause. */
   async retryFailures(clock: Clock): Promise<string | undefined> {
     const untilUs = clock.nowUs() + finalReadRetry.limitUs;
-    let failedAgain: number[] = [];
     while (this.#failures.size > 0 && clock.nowUs() < untilUs) {
       await sleepUntil(clock, clock.nowUs() + finalReadRetry.everyUs);
       if (!this.#members.some(({ canRead }) => canRead)) break;
-      const heights = [...new Set([...failedAgain, ...this.#failures.keys()])].slice(0, maxRetriedHeights);
+      const heights = [...this.#failures.keys()].slice(0, maxRetriedHeights);
       await Promise.all(heights.map((height) => this.compare(height)));
-      failedAgain = heights.filter((height) => this.#failures.has(height));
     }
-    const [unreadable] = failedAgain;
-    return unreadable === undefined ? undefined : this.#failures.get(unreadable);
+    return this.#failures.values().next().value;
   }
 }

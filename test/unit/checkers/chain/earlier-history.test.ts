@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import { judgeSimulated, plainChain } from "../../../support/chains/simulated-chain.ts";
 
-/** Returns an archive that is watched from height 126 on. `listed` returns the transactions of block 70 at member 2. */
-function wipedChain(listed: () => string[], isArchive = true) {
-  const chain = plainChain({ isArchive, faults: [{ kind: "wipe", actedAtMs: 2_000 }] }, 146);
+/** Returns an archive that is watched from 20 blocks below its head. `listed` returns the transactions of block 70 at member 2. */
+function wipedChain(listed: () => string[], isArchive = true, head = 146) {
+  const chain = plainChain({ isArchive, faults: [{ kind: "wipe", actedAtMs: 2_000 }] }, head);
   chain.view = (member, ms) => ({ head: chain.heightAt(ms), branch: { name: `${member}`, from: 0 } });
   chain.hashOf = (height) => `block-${height}`;
   chain.contentsOf = (height, member, planned) =>
@@ -47,4 +47,23 @@ test("brief failures at other heights do not hide a block that can never be read
     return contentsOf?.(height, member, planned) ?? [];
   };
   expect((await judgeSimulated(chain)).states.retention).toBe("unknown");
+});
+
+test.each([
+  ["a sound archive", [] as number[], "held"],
+  ["an archive that lacks one block", [1], "unknown"],
+])("if every first request is refused, each one is repeated: %s", async (_, broken, expected) => {
+  const chain = wipedChain(() => ["old"], true, 1_020);
+  const requested = new Set<number>();
+  const served = new Set<number>();
+  chain.contentsOf = (height, member, planned) => {
+    if (member !== "2" || height > 990) return planned(height);
+    const isRefused = !requested.has(height) || broken.includes(height);
+    requested.add(height);
+    if (isRefused) throw new Error("too many requests");
+    served.add(height);
+    return planned(height);
+  };
+  const { states } = await judgeSimulated(chain);
+  expect([states.retention, requested.size - served.size]).toEqual([expected, broken.length]);
 });
