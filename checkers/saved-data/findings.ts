@@ -9,6 +9,8 @@ const readingSchema = z.object({
   /** `unreached` means that no pod has a chain of that height, and `silent` that the pod does not respond for new data either. */
   status: z.enum(["same", "different", "absent", "unsupported", "unreached", "unread", "silent"]),
   text: z.string().optional(),
+  /** The height of the pod's chain at that time. */
+  head: z.int().optional(),
 });
 export type Reading = z.output<typeof readingSchema>;
 export const readingsSchema = z.array(readingSchema);
@@ -64,27 +66,40 @@ function outcomeOf(
     case "unreached":
       return "lost";
     case "absent":
-      return mayBePruned(plan, reading, series, responses) ? "pruned" : "lost";
+      return outcomeOfAbsence(plan, reading, series, responses);
   }
 }
 
-function mayBePruned(
+function outcomeOfAbsence(
   { isArchive, sample, wipesPods = false }: SavedPlan,
   reading: Located,
   series: readonly Located[],
   responses: readonly Located[],
-): boolean {
+): Finding["outcome"] {
   const { subject } = reading;
-  if (subject.kind === "write" || isArchive === true) return false;
+  if (subject.kind === "write" || isArchive === true) return "lost";
   // Most nodes keep only the latest states and a few older snapshots.
-  if (subject.kind === "state") return true;
+  if (subject.kind === "state") return "pruned";
   // Pruning leaves no gaps, except after the first block.
   const lowest = Math.min(...series.map(heightOf));
-  if (series.some((one) => isServed(one) && heightOf(one) > lowest && heightOf(one) < heightOf(reading))) return false;
+  const served = series.filter((one) => isServed(one) && heightOf(one) > lowest);
+  if (served.some((one) => heightOf(one) < heightOf(reading))) return "lost";
+  // A pod that was wiped may have synced from a snapshot.
+  if (wipesPods && 2 * responses.filter(({ status }) => status === "absent").length <= responses.length)
+    return "pruned";
   const prunedBefore = sample.pruned.some(
     (one) => one.pod === reading.pod && ["block", seriesOf(subject)].includes(one.series),
   );
-  if (isArchive === false || prunedBefore) return true;
-  // A pod that was wiped may have synced from a snapshot.
-  return wipesPods && 2 * responses.filter(({ status }) => status === "absent").length <= responses.length;
+  if (isArchive !== false && !prunedBefore) return "lost";
+  return served.length > 0 || isOutgrown(series, reading.head ?? 0) ? "pruned" : "unknown";
+}
+
+/**
+ * Returns true if the chain has grown by as many blocks as the pod kept when it was saved. Before that, a pod that keeps
+ * a fixed number of blocks still has the newest item of the series. The first block is ignored, because many nodes keep it.
+ */
+function isOutgrown(series: readonly Located[], head: number): boolean {
+  const heights = [...new Set(series.map(heightOf))].sort((one, other) => one - other);
+  const newest = heights.at(-1) ?? 0;
+  return head - newest >= newest - (heights[1] ?? newest);
 }

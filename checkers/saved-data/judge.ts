@@ -1,4 +1,4 @@
-import type { BuiltInJudgement, Violation } from "../../analysis/checkers/judgement.ts";
+import type { BuiltInJudgement, EvidenceGap, Violation } from "../../analysis/checkers/judgement.ts";
 import { plural } from "../../analysis/report/format.ts";
 import { formatNameList } from "../../schema/errors.ts";
 import type { SavedPlan, SavedSubject } from "../../schema/saved/sample.ts";
@@ -40,16 +40,7 @@ export function judge(plan: SavedPlan, observations: unknown): BuiltInJudgement 
     ],
   };
   if (changed.length + lost.length > 0) return { ...judgement, violations: [violationOf(plan, changed, lost)] };
-  const [open] = unknown;
-  if (open !== undefined) {
-    const text = `${countsOf(unknown)} of the saved network could not be read, such as ${describe(open.subject)} at ${open.pod}: ${open.text}.`;
-    return {
-      ...judgement,
-      unknown: [
-        { text, fix: "Check that the members serve old data, with the requests of the experiment that was saved." },
-      ],
-    };
-  }
+  if (unknown.length > 0) return { ...judgement, unknown: gapsOf(unknown) };
   const why =
     findings.length === 0 ? "the file has no sample of blocks or writes" : "the members have pruned all sampled blocks";
   const evidence = `${countsOf(kept)} are as they were saved at ${plan.savedAt}, at ${podsOf(kept)}`;
@@ -58,6 +49,25 @@ export function judge(plan: SavedPlan, observations: unknown): BuiltInJudgement 
     ...(kept.length === 0 ? { notChecked: { [property]: why } } : { held: { [property]: evidence } }),
     section: () => null,
   };
+}
+
+function gapsOf(unknown: readonly Finding[]): EvidenceGap[] {
+  const { absent, unread } = Object.groupBy(unknown, ({ status }) => (status === "absent" ? "absent" : "unread"));
+  const gaps: EvidenceGap[] = [];
+  if (unread?.[0] !== undefined) {
+    const [{ subject, pod, text }] = unread;
+    gaps.push({
+      text: `${countsOf(unread)} of the saved network could not be read, such as ${describe(subject)} at ${pod}: ${text}.`,
+      fix: "Check that the members serve old data, with the requests of the experiment that was saved.",
+    });
+  }
+  if (absent !== undefined) {
+    gaps.push({
+      text: `${podsOf(absent)} lacked ${countsOf(absent)}${rangeOf(absent)} of the saved network, including the newest. The chain has grown too little for pruning to explain that.`,
+      fix: "Read the logs of these pods. If they now keep fewer blocks on purpose, add saved-data to `waive`.",
+    });
+  }
+  return gaps;
 }
 
 function violationOf({ isArchive }: SavedPlan, changed: readonly Finding[], lost: readonly Finding[]): Violation {

@@ -72,16 +72,16 @@ async function compare(
   pod: Endpoint,
   { subject, value }: SavedItem,
   heads: ReadonlyMap<string, number | undefined>,
-): Promise<Pick<Reading, "status" | "text">> {
+): Promise<Pick<Reading, "status" | "text" | "head">> {
+  const head = heads.get(pod.pod);
   if (subject.kind !== "write") {
-    const head = heads.get(pod.pod);
     if (head === undefined) return { status: "silent", text: "it did not report its height" };
     const isUnreached = [...heads.values()].every((one) => one !== undefined && one < subject.height);
     if (head < subject.height)
       return { status: isUnreached ? "unreached" : "unread", text: `its chain ends at height ${head}` };
   }
   const { status, text } = await readSubject(readers, pod, subject);
-  if (status !== "served") return { status, text };
+  if (status !== "served") return { status, text, head };
   const difference = differenceOf(subject, value, text, readers);
   return { status: difference === undefined ? "same" : "different", text: difference };
 }

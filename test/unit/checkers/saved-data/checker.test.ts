@@ -37,8 +37,9 @@ interface Query {
 type Behavior = (query: Query) => "absent" | "changed" | "hangs" | "extended" | false;
 const sound: Behavior = () => false;
 
-/** Simulates a chain of 2,000 blocks that is also a store. */
-function simulate(behavior: Behavior, clock = new VirtualClock()) {
+/** Simulates a chain that is also a store. */
+function simulate(behavior: Behavior, head = 2_000) {
+  const clock = new VirtualClock();
   const deviation = (data: Query["data"], pod: number, at: number) =>
     behavior({ data, at, pod, seconds: clock.nowUs() / 1e6 });
   const read = (data: Query["data"], pod: number, at: number): string | null => {
@@ -52,7 +53,7 @@ function simulate(behavior: Behavior, clock = new VirtualClock()) {
     return value;
   };
   const blocks: PresetBlockReader = {
-    head: async (pod) => (require("head", pod, 0).endsWith("changed") ? 5 : 2_000),
+    head: async (pod) => (require("head", pod, 0).endsWith("changed") ? 5 : head),
     block: async (pod, at) => ({
       hash: require("block", pod, at),
       transactions: [read("body", pod.ordinal, at) ?? []].flat(),
@@ -78,14 +79,18 @@ function simulate(behavior: Behavior, clock = new VirtualClock()) {
 
 async function outcomeOf(
   after: Behavior,
-  { before = sound, ...settings }: { before?: Behavior; isArchive?: boolean; wipesPods?: boolean } = {},
+  {
+    before = sound,
+    head,
+    ...settings
+  }: { before?: Behavior; head?: number; isArchive?: boolean; wipesPods?: boolean } = {},
 ): Promise<string> {
   const plan = {
     ...origin,
     ...settings,
     sample: await sampleNetwork({ spec, depth: 0 }, simulate(before).system, stop),
   };
-  const worker = simulate(after);
+  const worker = simulate(after, head);
   const recorder = record(worker, plan);
   await worker.clock.runUntil(Promise.resolve(recorder.afterLoad?.()));
   const {
@@ -173,8 +178,23 @@ describe("the saved data", () => {
   test("may be pruned by a chain that pruned before, or that says so", async () => {
     expect(await outcomeOf(prunes(1_000), { before: prunes(500) })).toMatch(/^held.*counts as pruned/);
     expect(await outcomeOf(prunes(1_000), { isArchive: false })).toMatch(/^held.*counts as pruned/);
-    const before: Behavior = ({ data }) => data === "key" && "absent";
-    expect(await outcomeOf(prunes(3_000), { before, isArchive: false })).toBe("not checked");
+  });
+
+  test.each<[string, Behavior]>([
+    ["all pods", prunes(2_001)],
+    ["one pod", (query) => query.pod === 1 && prunes(2_001)(query)],
+    ["the receipts", (query) => query.data === "receipt" && "absent"],
+    ["everything but the first block", (query) => query.at > 1 && prunes(2_001)(query)],
+  ])("counts as entirely pruned only if the chain has outgrown it: %s", async (_, after) => {
+    for (const settings of [{ isArchive: false }, { before: prunes(500) }]) {
+      expect(await outcomeOf(after, { ...settings, head: 2_100 })).toMatch(/^unknown.*too little/);
+      expect(await outcomeOf(after, { ...settings, head: 4_000 })).toMatch(/^held.*counts as pruned/);
+    }
+  });
+
+  test("is not checked if a short retention has removed all of it", async () => {
+    const before: Behavior = (query) => (query.data === "key" ? "absent" : prunes(1_900)(query));
+    expect(await outcomeOf(prunes(2_050), { before, head: 2_150 })).toBe("not checked");
   });
 
   test("may be missing at a pod that has synced from a snapshot, which does not excuse the others", async () => {
