@@ -20,8 +20,8 @@ import { kubeConfigOf } from "../targets/kube-client.ts";
 import type { PrepareContext, TargetModule, TargetSettings } from "../targets/module.ts";
 import { doctor } from "../toolchain/doctor.ts";
 import { OrreryHome } from "../toolchain/home.ts";
+import { installedKubernetesPlugin } from "../toolchain/installed-plugin.ts";
 import { hasMemoryForTwoCompilers, runTaskGroup } from "../toolchain/parallel.ts";
-import { installedKubernetesPlugin } from "../toolchain/pulumi.ts";
 import {
   clusterTools,
   imageTools,

@@ -7,7 +7,7 @@ import { hasApt } from "./install/apt.ts";
 import { condaClient } from "./install/conda.ts";
 import { goProbe, oldestGo } from "./install/go-build.ts";
 import { installHint, withoutAptFix } from "./install/packages.ts";
-import { installedKubernetesPlugin } from "./pulumi.ts";
+import { installedKubernetesPlugin } from "./installed-plugin.ts";
 import { rustUser } from "./rust-user.ts";
 import { currentPlatform, type ToolSpec } from "./tool-spec.ts";
 import { clusterTools, imageTools, locateTool, pulumiTools } from "./toolchain.ts";

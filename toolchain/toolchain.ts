@@ -7,6 +7,7 @@ import { condaClient, installFromConda } from "./install/conda.ts";
 import { buildWithGo, pruneBuildCache, requireBuildSpace } from "./install/go-build.ts";
 import { installFromPackages, installHint } from "./install/packages.ts";
 import { installFromRelease, ReleaseUnavailable } from "./install/release.ts";
+import { installedKubernetesPlugin } from "./installed-plugin.ts";
 import { withLock } from "./lock.ts";
 import { unreachableReason } from "./network.ts";
 import { runTaskGroup, type StartTask } from "./parallel.ts";
@@ -286,19 +287,13 @@ function entryOf(name: string, folder: string, manifest: Manifest, source: ToolS
   return { name, source, origin: manifest.source, version: manifest.version, path: join(folder, "bin"), programs };
 }
 
-/**
- * Removes Go's caches once all commonly needed tools have been built.
- *
- * @param unwanted The tools that will never be built on this machine
- */
-export async function pruneGoCachesIfDone(
-  home: OrreryHome,
-  options: ResolveOptions = {},
-  unwanted: readonly string[] = [],
-): Promise<void> {
+/** Removes Go's caches once all commonly needed tools have been built. */
+async function pruneGoCachesIfDone(home: OrreryHome, options: ResolveOptions): Promise<void> {
   const table: ToolTable = options.table ?? tools;
-  for (const name of [...pulumiTools, "kubernetes-plugin", ...clusterTools]) {
-    if (table[name]?.build === undefined || unwanted.includes(name)) continue;
+  const plugin =
+    (await installedKubernetesPlugin(home, options.environment)) === undefined ? ["kubernetes-plugin"] : [];
+  for (const name of [...pulumiTools, ...plugin, ...clusterTools]) {
+    if (table[name]?.build === undefined) continue;
     if ((await locateTool(home, name, options)) === undefined) return;
   }
   const isRemoved = await pruneBuildCache(home, options.environment);

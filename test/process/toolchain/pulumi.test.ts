@@ -3,8 +3,9 @@ import { mkdir, stat, writeFile } from "node:fs/promises";
 import { delimiter, dirname, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { exec } from "../../../toolchain/exec.ts";
+import { installedKubernetesPlugin } from "../../../toolchain/installed-plugin.ts";
 import { forgetReachability } from "../../../toolchain/network.ts";
-import { installedKubernetesPlugin, pulumiEnvironment } from "../../../toolchain/pulumi.ts";
+import { pulumiEnvironment } from "../../../toolchain/pulumi.ts";
 import type { ToolTable } from "../../../toolchain/tool-spec.ts";
 import type { Tools } from "../../../toolchain/toolchain.ts";
 import { temporaryFolder, temporaryHome, writeProgram } from "../../support/toolchain.ts";
@@ -76,6 +77,14 @@ describe("the Kubernetes plugin", () => {
     const result = await pulumiEnvironment(home, tools, { ...options, environment: { ...options.environment, PATH } });
     expect(result.pluginPath).toBe(path);
     expect(firstOnPath(result.env.PATH)).toBe(path);
+  });
+
+  test("leaves the Go caches alone if it is installed, because images are built with them", async () => {
+    const { home, tools, options } = await createFixture();
+    await installPlugin(home.pulumi);
+    await mkdir(join(home.go, "build"), { recursive: true });
+    await pulumiEnvironment(home, tools, { ...options, environment: { ...options.environment, GOCACHE: "" } });
+    expect(existsSync(join(home.go, "build"))).toBe(true);
   });
 
   test("is ignored if its download is incomplete", async () => {

@@ -40,7 +40,7 @@ export class StubbedProject {
     for (const name of ["aws", "kubernetes", "docker-build"])
       await writeProgram(join(project.#stubs, `pulumi-resource-${name}`), script);
     for (const name of ["resources", "hanging", "cache"]) await mkdir(join(project.#stubs, name));
-    // With a Kubernetes plugin on PATH, every command prunes the Go caches, so the project shares only the tools.
+    // The project shares only the tools with other tests.
     await symlink(OrreryHome.fromEnvironment().tools, join(project.#stubs, "cache/tools"));
     return project;
   }
