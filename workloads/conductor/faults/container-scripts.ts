@@ -74,7 +74,7 @@ echo "resumed $#"
 `);
 
 /** Returns true if a chunk of a command's output reports that the container's processes are stopped. */
-export const reportsStop = (text: string): boolean => text.startsWith("stopped");
+export const reportsStop = (text: string): boolean => /^stopped/m.test(text);
 
 /** Extracts the process counts from a command's output. */
 export const parseProcessCounts = (output: string): ProcessCounts =>

@@ -2,6 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "../../../schema/errors.ts";
 import { faultTraits } from "../../../schema/faults/faults.ts";
 import { narrowToContainer, type Pod } from "../pod.ts";
+import { reportsStop } from "./container-scripts.ts";
 import { addObservation, type FaultContext, type FaultHandler, type MutableEvidence, recordLeader } from "./context.ts";
 import { crashReplacement } from "./crash-again.ts";
 import type { RoleWatch } from "./role-watch.ts";
@@ -20,13 +21,26 @@ const maxPolledPods = 5;
  */
 export const crashTimeoutMs = (members: number): number => 10_000 + 2_000 * Math.max(0, members - 1);
 
-export const killProcesses: CrashMethod = async ({ kubernetes, spec, hit }, _, { name }, onStopped) =>
-  formatExecResult(
-    await kubernetes.exec(spec.pods.namespace, name, crashCommand, {
-      onOutput: onStopped,
-      limitMs: crashTimeoutMs(hit.size),
-    }),
-  );
+/**
+ * Runs the crash script in a pod, and returns its output once the processes are dead.
+ *
+ * @param members The number of members that crash at the same time
+ */
+export async function runCrashScript(
+  { kubernetes, spec }: Pick<FaultContext, "kubernetes" | "spec">,
+  { name }: Pod,
+  members: number,
+  onStopped: () => void,
+): Promise<string> {
+  const onOutput = (text: string): void => {
+    if (reportsStop(text)) onStopped();
+  };
+  const options = { onOutput, limitMs: crashTimeoutMs(members) };
+  return formatExecResult(await kubernetes.exec(spec.pods.namespace, name, crashCommand, options));
+}
+
+export const killProcesses: CrashMethod = (context, _, pod, onStopped) =>
+  runCrashScript(context, pod, context.hit.size, onStopped);
 
 /**
  * Crashes members and deletes their pods. The fault is verified when every target pod has crashed and been replaced. It

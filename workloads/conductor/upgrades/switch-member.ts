@@ -1,8 +1,7 @@
 import { messageOf } from "../../../schema/errors.ts";
 import { exemptPods, versionName } from "../../../schema/run/spec.ts";
 import { addObservation } from "../faults/context.ts";
-import { crashTimeoutMs } from "../faults/kill.ts";
-import { crashCommand, formatExecResult } from "../faults/signal-scripts.ts";
+import { runCrashScript } from "../faults/kill.ts";
 import type { Pod } from "../pod.ts";
 import type { ActiveUpgrade, UpgradedMember, VersionContext } from "./context.ts";
 import type { PodVersion } from "./pod-template.ts";
@@ -118,18 +117,16 @@ async function replacePod(upgrade: ActiveUpgrade, member: UpgradedMember): Promi
  * @throws Error if the processes could not be stopped
  */
 async function prepareKill(upgrade: ActiveUpgrade, pod: Pod): Promise<void> {
-  const { spec, kubernetes, planned, evidence } = upgrade;
+  const { planned, evidence } = upgrade;
   if (!upgradedContainer(planned, pod)?.isRunning) return;
   const dead = Promise.withResolvers<void>();
   await upgrade.lasting?.get(pod.uid)?.(pod, dead.promise);
   const stopped = Promise.withResolvers<undefined>();
-  const onOutput = (text: string): void => {
-    if (/^stopped \d/m.test(text)) stopped.resolve(undefined);
-  };
-  const options = { onOutput, limitMs: crashTimeoutMs(planned.pods.length) };
-  const script = kubernetes.exec(spec.pods.namespace, pod.name, crashCommand, options).finally(dead.resolve);
+  const script = runCrashScript(upgrade, pod, planned.pods.length, () => stopped.resolve(undefined)).finally(
+    dead.resolve,
+  );
   const failed = await Promise.race([stopped.promise, script]);
-  if (failed !== undefined) throw new Error(`the old version could not be killed: ${formatExecResult(failed)}`);
+  if (failed !== undefined) throw new Error(`the old version could not be killed: ${failed}`);
   addObservation(evidence, upgrade, `the old version of ${pod.name} is being killed`);
 }
 
