@@ -78,7 +78,14 @@ const watchSummarySchema = z.strictObject({
   /** The first error from reading the validators of a block. */
   validatorProblem: z.string().optional(),
   /** If the preset reads the validator sets: the last height that was read, and the error for the next one. */
-  validatorSets: z.strictObject({ height: z.int(), problem: z.string().optional() }).optional(),
+  validatorSets: z
+    .strictObject({
+      height: z.int(),
+      problem: z.string().optional(),
+      /** The members whose validators the driver cannot unjail. */
+      podsWithoutOperator: z.array(z.string()).readonly().optional(),
+    })
+    .optional(),
 });
 export type WatchSummary = z.output<typeof watchSummarySchema>;
 

@@ -48,7 +48,8 @@ export function judge(run: JudgedRun, settings: NonNullable<RunSpec["state"]>): 
   }
   if ("state" in held) warnings.push(...constantStateWarnings(observed));
   if ("balances" in held) warnings.push(...priceWarnings(observed));
-  warnings.push(...costWarnings(observed));
+  warnings.push(...raisedGasWarnings(observed));
+  unknown.push(...raisedPriceGaps(observed));
   const { rejectedForms = [] } = observed;
   const usage = measureBlockUsage(observed, run);
   const all = [...answers.comparisons, ...observed.comparisons];
@@ -93,11 +94,24 @@ function priceWarnings({ pricesAboveHeader }: StateObservations): EvidenceGap[] 
   ];
 }
 
-const costWarnings = ({ costIncreases = [] }: StateObservations): EvidenceGap[] =>
-  costIncreases.map((increase) => ({
-    text: `The load had to raise ${increase} during the run.`,
-    fix: "That is normal in a fee market. Otherwise, check whether an upgrade or a member's settings have changed the costs.",
+/** Clients estimate their gas, so a higher limit does not stop them. */
+const raisedGasWarnings = ({ costIncreases }: StateObservations): EvidenceGap[] =>
+  (costIncreases?.gas ?? []).map(({ operation, from, to }) => ({
+    text: `The load had to raise the gas limit of ${operation} from ${from} to ${to} during the run.`,
+    fix: "Check whether an upgrade or a fork was meant to change this cost.",
   }));
+
+/** Clients with a fixed price would have been locked out. Only the user knows whether the chain has a fee market. */
+function raisedPriceGaps({ costIncreases }: StateObservations): EvidenceGap[] {
+  if (costIncreases?.price === undefined) return [];
+  const { from, to } = costIncreases.price;
+  return [
+    {
+      text: `the load had to raise its gas price from ${from} to ${to} during the run, which can be a fee market or a defect.`,
+      fix: "Set network.chain.gasPrice to the highest price that clients should have to pay.",
+    },
+  ];
+}
 
 /** Explains why the expected state does not cover the load. */
 function ledgerGap(

@@ -83,7 +83,12 @@ export const observationsSchema = z.strictObject({
   /** The forms of unusual transactions that the chain did not accept. */
   rejectedForms: z.array(z.string()).optional(),
   /** The fees and gas limits that the load had to raise. */
-  costIncreases: z.array(z.string()).optional(),
+  costIncreases: z
+    .strictObject({
+      gas: z.array(z.strictObject({ operation: z.string(), from: z.number(), to: z.number() })),
+      price: z.strictObject({ from: z.string(), to: z.string() }).optional(),
+    })
+    .optional(),
   /** True if members disagreed about the starting state or a receipt, and no answer had a majority. */
   isDisputed: z.boolean(),
   /** The time at which the last comparisons began, and the final height that they must reach. */

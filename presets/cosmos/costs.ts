@@ -1,4 +1,5 @@
 import type { Coin } from "cosmjs-types/cosmos/base/v1beta1/coin";
+import type { CostIncreases } from "../../workloads/core/ledger-reader.ts";
 import { coin } from "./messages.ts";
 import type { CheckResult } from "./node.ts";
 import { type CosmosSettings, maxGasPrice } from "./preset.ts";
@@ -30,6 +31,8 @@ export interface Price {
   readonly perGas: number;
   readonly denom: string;
 }
+
+const formatPrice = ({ perGas, denom }: Price): string => `${perGas}${denom}`;
 
 export const feeAmountOf = (gas: number, { perGas }: Price): bigint => BigInt(Math.ceil(gas * perGas));
 
@@ -70,13 +73,13 @@ export class Costs {
     return Math.floor((blockShare * this.blockGas - unmeasuredGas.base) / unmeasuredGas.perMessage);
   }
 
-  /** Describes the gas limits that have risen since their trials, and the price if it differs from an earlier one. */
-  increasesSince(earlier: Price): string[] {
-    const [from, to] = [earlier, this.#price].map(({ perGas, denom }) => `${perGas}${denom}`);
-    const limits = [...this.#limits]
+  /** Returns the gas limits that have risen since their trials, and the price if it differs from an earlier one. */
+  increasesSince(earlier: Price): CostIncreases {
+    const price = { from: formatPrice(earlier), to: formatPrice(this.#price) };
+    const gas = [...this.#limits]
       .filter(([, { first, current }]) => current > first)
-      .map(([operation, { first, current }]) => `the gas limit of ${operation} from ${first} to ${current}`);
-    return from === to ? limits : [`the gas price from ${from} to ${to}`, ...limits];
+      .map(([operation = "", { first, current }]) => ({ operation, from: first, to: current }));
+    return price.from === price.to ? { gas } : { gas, price };
   }
 
   /** Returns the limit to try after one that was too low, or undefined if there is none. */

@@ -4,6 +4,7 @@ import { messageOf } from "../../schema/errors.ts";
 import { transferGas } from "../../schema/systems/quorum-gas-costs.ts";
 import type { Outcome } from "../../workloads/core/connector.ts";
 import type { Deadline } from "../../workloads/core/deadline.ts";
+import type { CostIncreases } from "../../workloads/core/ledger-reader.ts";
 import { RpcError } from "../../workloads/core/rpc-error.ts";
 import type { Account } from "./accounts.ts";
 import type { WatchedChain } from "./fees.ts";
@@ -133,4 +134,14 @@ export class GasCost {
       this.#lastProblem = problem;
     }
   }
+}
+
+/** Returns a function that lists the operations whose limit has risen since this call. */
+export function watchIncreases(limits: ReadonlyMap<string, GasCost>): () => CostIncreases {
+  const watched = [...limits].map(([operation, limit]) => ({ operation, limit, from: limit.value }));
+  return () => ({
+    gas: watched.flatMap(({ operation, limit, from }) =>
+      limit.value > from ? { operation, from, to: limit.value } : [],
+    ),
+  });
 }

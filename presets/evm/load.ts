@@ -9,7 +9,7 @@ import { plannedGas } from "../../workloads/core/planned-gas.ts";
 import { Account } from "./accounts.ts";
 import { findFeeMismatch } from "./fee-model.ts";
 import { type WatchedChain, watchFees } from "./fees.ts";
-import { GasEstimator, transferContent } from "./gas.ts";
+import { type GasCost, GasEstimator, transferContent, watchIncreases } from "./gas.ts";
 import { InclusionTracker } from "./inclusions.ts";
 import { EvmLedgerReader, openMemberCalls } from "./ledger-reader.ts";
 import { repairNonces } from "./nonce-repair.ts";
@@ -58,8 +58,8 @@ export async function connectEvm(spec: RunSpec, options: ConnectOptions, load: E
     const inclusions = new InclusionTracker(nodes, options.worker, polledBlocks(chain.height));
     open.unshift(inclusions);
     const senderOf = (account: Account, fees: Chain = chain) => new Sender(fees, nodes, [account], inclusions);
-    const preparation = new Preparation(nodes, chain, senderOf);
     const estimator = new GasEstimator(nodes, chain);
+    const preparation = new Preparation(nodes, chain, estimator, senderOf);
     const [first, ...others] = wallet.accounts as [Account, ...Account[]];
     const transferGas = await estimator.limitFor(wallet.funder ?? first, transferContent(first.address, 0n));
     await preparation.readNonces(wallet.signers);
@@ -68,7 +68,7 @@ export async function connectEvm(spec: RunSpec, options: ConnectOptions, load: E
 
     const sender = new Sender(chain, nodes, wallet.accounts, inclusions);
     const connection = { chain, wallet, sender, senderOf, preparation, estimator, closed: closed.signal };
-    const { operations, trials, estimates, unusual } = await createOperations(spec, options, load, connection);
+    const { operations, trials, limits, unusual } = await createOperations(spec, options, load, connection);
     // The first account must be in no other transaction of the block that shows its fee.
     if (others.length === 0) await preparation.tryOperations([first], trials);
     const [probe] = await Promise.all([
@@ -77,12 +77,13 @@ export async function connectEvm(spec: RunSpec, options: ConnectOptions, load: E
     ]);
     const feeMismatch = probe && (await findFeeMismatch(ledger, load.endpoints, probe));
     await preparation.requireFunds(wallet.accounts, Math.max(0, ...[...trials.values()].map(({ gas }) => gas)));
-    const loadGas = plannedGas(spec, (name) => estimates.get(name) ?? trials.get(name)?.gas ?? 0);
+    const loadGas = plannedGas(spec, (name) => limits.get(name)?.measured ?? trials.get(name)?.gas ?? 0);
     await preparation.requireLoadFunds(wallet.accounts, loadGas / wallet.addresses.length);
     const rejectedForms = await unusual?.findAcceptedForms();
     const request = { method: "POST", path: "/eth_sendRawTransaction" };
     const requests = Object.fromEntries(load.operations.map((name) => [name, request]));
-    return { operations, requests, ledger, chainTraits: { feeMismatch, rejectedForms }, close };
+    const costIncreases = watchIncreases(limits);
+    return { operations, requests, ledger, chainTraits: { feeMismatch, rejectedForms }, costIncreases, close };
   } catch (error) {
     await close();
     throw error;
@@ -134,18 +135,18 @@ async function createOperations(spec: RunSpec, { worker }: ConnectOptions, load:
   const route = publicRoute(chain);
   const operations: Record<string, Operation> = {};
   const trials = new Map<string, TransactionContent>();
-  const estimates = new Map<string, number>();
+  const limits = new Map<string, GasCost>();
   for (const name of load.operations.filter((one) => one !== "unusual")) {
     const { sample, trial = sample, next } = contents[name];
     const limit = await estimator.limitFor(first, sample);
     trials.set(name, { ...trial, gas: limit.value });
-    estimates.set(name, limit.measured);
+    limits.set(name, limit);
     operations[name] = withoutEarlierTimes((context) => {
       const content = next(context);
       return limit.send((gas) => sender.send({ ...content, gas }, route, context), context);
     });
   }
-  if (!load.operations.includes("unusual")) return { operations, trials, estimates };
+  if (!load.operations.includes("unusual")) return { operations, trials, limits };
 
   const keySeed = Buffer.concat([first.key, Buffer.from(spec.run)]);
   const costs = await watchCosts(estimator, first, closed);
@@ -153,7 +154,7 @@ async function createOperations(spec: RunSpec, { worker }: ConnectOptions, load:
   const unusual = new UnusualOperation({ chain, sender, senderOf, factory, costs, seed: spec.seed, keySeed });
   trials.set("unusual", unusual.trial());
   operations.unusual = withoutEarlierTimes((context) => unusual.send(context));
-  return { operations, trials, estimates, unusual };
+  return { operations, trials, limits, unusual };
 }
 
 type Wallet = Awaited<ReturnType<typeof openWallet>>;

@@ -5,7 +5,7 @@ import { setUpLimitMs } from "../../schema/run/time-limits.ts";
 import { deadlineIn } from "../../workloads/core/deadline.ts";
 import type { Account } from "./accounts.ts";
 import { paidPriceOf, type WatchedChain } from "./fees.ts";
-import { type GasCost, GasEstimator, newAccountTransfer, transferContent } from "./gas.ts";
+import { type GasCost, type GasEstimator, newAccountTransfer, transferContent } from "./gas.ts";
 import { askAll, type NodeRpc, quantity, smallQuantity } from "./rpc.ts";
 import { publicRoute, type Sender, type TransactionContent } from "./sender.ts";
 import { deployCode, deployment } from "./storage-contract.ts";
@@ -46,10 +46,15 @@ export class Preparation {
   readonly #senderOf: (account: Account) => Sender;
   readonly #deadline = deadlineIn(setUpLimitMs);
 
-  constructor(nodes: readonly NodeRpc[], chain: WatchedChain, senderOf: (account: Account) => Sender) {
+  constructor(
+    nodes: readonly NodeRpc[],
+    chain: WatchedChain,
+    estimator: GasEstimator,
+    senderOf: (account: Account) => Sender,
+  ) {
     this.#nodes = nodes;
     this.#chain = chain;
-    this.#estimator = new GasEstimator(nodes, chain);
+    this.#estimator = estimator;
     this.#senderOf = senderOf;
   }
 

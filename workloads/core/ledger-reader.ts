@@ -92,14 +92,22 @@ export interface LedgerReader {
   value(member: Endpoint, key: LedgerKey, height: number | BlockTag | "pending"): Promise<bigint | null>;
 }
 
+/** The gas limits and the price that the load has had to raise since its trials. */
+export interface CostIncreases {
+  readonly gas: { readonly operation: string; readonly from: number; readonly to: number }[];
+  /** Present only for a price that the load has to guess, because the chain does not announce it. */
+  readonly price?: { readonly from: string; readonly to: string };
+}
+
 /** The connector of a built-in system. It has a ledger or state rules if the workload has operations that `servesState` lists. */
 export interface LedgerConnector extends Connector {
   readonly ledger?: LedgerReader;
   /** Returns the keys that the first sampled writes of a run use. A saved network keeps their values. */
   sampledKeys?(count: number): string[];
   readonly stateRules?: BuiltInStateRules;
-  /** Describes the fees and gas limits that the load has had to raise since its trials. */
-  costIncreases?(): string[];
+  costIncreases?(): CostIncreases;
+  /** The members whose validators the driver cannot unjail, because it lacks the keys of their operators. */
+  readonly podsWithoutOperator?: readonly string[];
   /** What the connector learned about the chain before the load. */
   readonly chainTraits?: {
     /** Describes a transaction whose cost differed from its receipt at all members. */

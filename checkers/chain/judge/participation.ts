@@ -86,9 +86,17 @@ function reportSilence(
   const names = [
     ...new Set(silent.filter(({ duty }) => duty === first?.duty).map(({ validator }) => validatorName(run, validator))),
   ];
-  const reason = setHistoryOf(all)
-    ?.changes.at(-1)
-    ?.unseated.get(first?.validator ?? "");
+  const unseated = setHistoryOf(all)?.changes.at(-1)?.unseated;
+  const lacksOperator = ({ validator }: Duty) =>
+    unseated?.get(validator) === "jailed" &&
+    all.validatorSets?.podsWithoutOperator?.includes(validatorName(run, validator));
+  if (first !== undefined && silent.every(lacksOperator)) {
+    const text = `nobody could unjail ${formatNames(names)}, because the driver does not have the operator's key.`;
+    return {
+      unknown: { text, fix: "Let `setup` create each member's validator with its key in ORRERY_OPERATOR_KEYS." },
+    };
+  }
+  const reason = unseated?.get(first?.validator ?? "");
   const failure =
     reason !== undefined && names.length === 1 ? unseatedTexts[reason] : `did not ${first?.duty} enough blocks`;
   const cause = `${names.length === 1 ? "validator" : "validators"} ${formatNames(names)} ${failure}`;

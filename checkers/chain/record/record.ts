@@ -1,6 +1,7 @@
 import type { RunSpec } from "../../../schema/run/spec.ts";
 import { sleepUntil } from "../../../workloads/core/clock.ts";
 import type { BlockReader } from "../../../workloads/core/connector.ts";
+import type { LedgerConnector } from "../../../workloads/core/ledger-reader.ts";
 import type { BuiltInRecorder, DriverWorker, RecoveryMoment, RecoveryState } from "../../../workloads/core/recorder.ts";
 import { never } from "../../shared/liveness/limits.ts";
 import { faultTimesOf, type LoadTimes, loadTimesOf } from "../../shared/liveness/timeline.ts";
@@ -23,7 +24,9 @@ const rereadBlockCount = 400;
 /** The maximum number of positions to read. It limits memory use if a log reports an implausibly large position. */
 const maxPositions = 1_000_000;
 
-type Worker = Pick<DriverWorker, "spec" | "index" | "clock" | "stop" | "over" | "startUs">;
+type Worker = Pick<DriverWorker, "spec" | "index" | "clock" | "stop" | "over" | "startUs"> & {
+  readonly connector?: Pick<LedgerConnector, "podsWithoutOperator">;
+};
 type Settings = NonNullable<RunSpec["chain"]>;
 
 /** Watches the members from before the load until they have caught up and the worker's transactions are final. */
@@ -162,7 +165,13 @@ class ChainRecorder implements BuiltInRecorder {
       identityProblem: this.#validators?.identityProblems.values().next().value,
       identities: this.#validators?.identities ?? {},
       ...(this.#validators?.problem !== undefined && { validatorProblem: this.#validators.problem }),
-      ...(sets && { validatorSets: { height: sets.height, problem: sets.problem } }),
+      ...(sets && {
+        validatorSets: {
+          height: sets.height,
+          problem: sets.problem,
+          podsWithoutOperator: this.#worker.connector?.podsWithoutOperator,
+        },
+      }),
       ...(unlinked && { unlinkedHeight: unlinked.to + 1 }),
     };
     const files = tables.map(([name, rows]) => [`${name}.parquet`, (path: string) => rows.write(path)]);

@@ -86,6 +86,7 @@ export class CosmosApplication extends CosmosStub {
     return {
       perform,
       costIncreases: () => connector.costIncreases?.(),
+      podsWithoutOperator: connector.podsWithoutOperator,
       rejectedForms: connector.chainTraits?.rejectedForms,
     };
   }

@@ -74,6 +74,7 @@ export interface SimulatedChain {
   /** Returns the validators that a block names. Member `n` is the validator `v<n>`, unless `hidesIdentities` is set. */
   validatorsIn?(height: number, member: number): BlockValidators;
   validatorSetAt?(height: number): ValidatorSet;
+  podsWithoutOperator?: readonly string[];
   hidesIdentities?: true;
   /** Overrides the validator that a member reports. The request fails if this returns undefined. */
   identityOf?(member: number): string | undefined;
@@ -256,7 +257,7 @@ export async function recordLoad(
   reader: BlockReader,
   workers: number,
   send: (sentMs: number) => { readonly transaction: string; readonly ok: boolean; readonly sender?: string },
-  conditions: Conditions,
+  conditions: Conditions & Pick<SimulatedChain, "podsWithoutOperator">,
 ): Promise<BuiltInRecording[]> {
   const { signal } = new AbortController();
   const experiment = experimentOf(spec, conditions);
@@ -267,7 +268,7 @@ export async function recordLoad(
   spec.recovery = recoverySettingsOf(experiment, system);
   const work = Array.from({ length: workers }, async (_, index) => {
     const worker = { spec, index, clock, startUs: loadFromMs * 1000, stop: signal, over: signal };
-    const recorder = record(worker, spec.chain, reader);
+    const recorder = record({ ...worker, connector: conditions }, spec.chain, reader);
     let violatedChecks = 0;
     for (const sentMs of sendTimes(index)) {
       await sleepUntil(clock, sentMs * 1000);

@@ -54,13 +54,15 @@ describe.concurrent("on a chain with expensive state,", () => {
 
   test("operations succeed after a fork during the run, and later ones offer enough gas at once", async (context) => {
     const network = await evmNetwork(context);
-    const { sendAll } = await network.connect();
+    const { connector, sendAll } = await network.connect();
+    expect(connector.costIncreases?.()).toEqual({ gas: [] });
     const { interceptor, outOfGas } = expensiveState();
     network.intercept(interceptor);
     expect(failuresIn(await sendAll())).toEqual([]);
     expect(outOfGas.size).toBeGreaterThan(0);
     outOfGas.clear();
     expect([failuresIn(await sendAll()), outOfGas.size]).toEqual([[], 0]);
+    expect(connector.costIncreases?.().gas.map(({ operation }) => operation)).toContain("call");
   });
 
   test("unusual funds new accounts and gives programs more gas after a fork during the run", async (context) => {

@@ -100,6 +100,15 @@ test.each([
 });
 
 test.each([
+  ["member-0", "invalid", "nobody could unjail"],
+  ["member-1", "fail", "is still jailed"],
+])("if the driver lacks the operator of %s, a jailed member-0 makes the run %s", async (pod, expected, text) => {
+  const seats = { unseated: jailedUntil(Number.POSITIVE_INFINITY), isSilent: isDown };
+  const { verdict, texts } = await judge(seats, { faults: [downtime], podsWithoutOperator: [pod] });
+  expect([verdict, texts.participation]).toEqual([expected, expect.stringContaining(text)]);
+});
+
+test.each([
   ["without a fault", isDown, []],
   ["although it had missed no block of the run", () => false, [downtime]],
 ])("a validator that is jailed %s fails the run, even if it returns", async (reason, isSilent, faults) => {

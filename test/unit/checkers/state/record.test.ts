@@ -34,11 +34,11 @@ async function recordLaggingMember(itsOutcome: string, connector: Parameters<typ
   }));
   await clock.runUntil(work);
   const { progress, observations } = await work;
-  const { violations, warnings } = judge(
+  const { violations, warnings, unknown } = judge(
     { spec, faults: [], measureFromMs: 0, observations: [observations] },
     settings,
   );
-  return { progress, violations, warnings };
+  return { progress, violations, warnings, unknown };
 }
 
 test("a member that refuses a block is a violation during the load, whose cause names the transaction", async () => {
@@ -49,10 +49,20 @@ test("a member that refuses a block is a violation during the load, whose cause 
 });
 
 test("a member that is only behind does not end the run", async () => {
-  expect(await recordLaggingMember("same")).toEqual({ progress: {}, violations: [], warnings: [] });
+  expect(await recordLaggingMember("same")).toEqual({
+    progress: {},
+    violations: [],
+    warnings: [],
+    unknown: expect.anything(),
+  });
 });
 
-test("costs that the load had to raise become warnings", async () => {
-  const { warnings } = await recordLaggingMember("same", { costIncreases: () => ["the gas price from 1 to 2"] });
-  expect(warnings).toMatchObject([{ text: "The load had to raise the gas price from 1 to 2 during the run." }]);
+test("a raised gas limit is a warning, and a raised price leaves the run without a verdict", async () => {
+  const costIncreases = () => ({ gas: [{ operation: "send", from: 10, to: 15 }], price: { from: "1a", to: "2a" } });
+  const { warnings, unknown } = await recordLaggingMember("same", { costIncreases });
+  expect(warnings).toMatchObject([{ text: expect.stringContaining("the gas limit of send from 10 to 15") }]);
+  expect(unknown).toContainEqual({
+    text: expect.stringContaining("from 1a to 2a"),
+    fix: expect.stringContaining("network.chain.gasPrice"),
+  });
 });

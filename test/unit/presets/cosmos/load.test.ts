@@ -49,10 +49,10 @@ describe("fees", () => {
 
   test("the load follows a price that rises during the run, and reports it", async () => {
     const { perform, costIncreases } = await chain.connect("send");
-    expect(costIncreases()).toEqual([]);
+    expect(costIncreases()).toEqual({ gas: [] });
     demand(5, "stake");
     expect(await perform()).toEqual([]);
-    expect(costIncreases()).toEqual(["the gas price from 0stake to 6.5536stake"]);
+    expect(costIncreases()).toEqual({ gas: [], price: { from: "0stake", to: "6.5536stake" } });
   });
 
   test("a fixed price that is too low is refused with the chain's error", async () => {
@@ -168,4 +168,10 @@ test("forms that the chain does not accept are named and not sent, but forms tha
   const { perform, rejectedForms } = await chain.connect("unusual");
   expect(rejectedForms).toEqual(["last share (failed to execute message)", "many messages (too many)"]);
   expect(await perform(25)).toEqual([]);
+});
+
+test("the load names the members whose validator has an unknown operator", async () => {
+  expect((await chain.connect("send")).podsWithoutOperator).not.toContain("member-0");
+  chain.validators = [];
+  expect((await chain.connect("send")).podsWithoutOperator).toContain("member-0");
 });
