@@ -23,6 +23,10 @@ export const command = studyCommand()
   .action(async (file: string, options: CheckOptions) => {
     const session = openSession(options);
     const study = await loadCheck(file, options.set ?? {}, options);
+    if (study.base.experiment.actions?.length)
+      session.console.info(
+        `The scenarios omit the actions of ${file}, such as upgrades. Test those with \`orrery run\`.`,
+      );
     if (options.write !== undefined) {
       const files = await writeScenarioFiles(study, file, { folder: options.write, results: resolve(options.results) });
       for (const { name, skipped } of options.only ? [] : (study.scenarios ?? []))
