@@ -82,8 +82,8 @@ const watchSummarySchema = z.strictObject({
     .strictObject({
       height: z.int(),
       problem: z.string().optional(),
-      /** The members whose validators the driver cannot unjail. */
-      podsWithoutOperator: z.array(z.string()).readonly().optional(),
+      /** The members whose validators the driver unjails. Older recorders omit this. */
+      operatedPods: z.array(z.string()).readonly().optional(),
     })
     .optional(),
 });

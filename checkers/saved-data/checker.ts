@@ -1,4 +1,4 @@
-import { faultKindsOf, kindNeeds } from "../../schema/faults/faults.ts";
+import { faultKindsOf, faultTraits, kindNeeds } from "../../schema/faults/faults.ts";
 import { readBackLimitMs } from "../../schema/run/time-limits.ts";
 import { readSavedNetwork } from "../../schema/saved/read-file.ts";
 import { emptySample } from "../../schema/saved/sample.ts";
@@ -36,6 +36,9 @@ export const savedData: BuiltInChecker = {
     const { saved } = worker.spec;
     return saved && worker.index === 0 ? (await import("./record.ts")).record(worker, saved) : undefined;
   },
-  judge: async ({ spec, observations }) =>
-    spec.saved && (await import("./judge.ts")).judge(spec.saved, observations[0]),
+  judge: async ({ spec, faults, observations }) => {
+    const wipes = faults.filter(({ kind }) => faultTraits[kind].erases === "volumes");
+    const wipedPods = wipes.flatMap(({ members }) => members.map(({ pod }) => pod));
+    return spec.saved && (await import("./judge.ts")).judge({ ...spec.saved, wipedPods }, observations[0]);
+  },
 };

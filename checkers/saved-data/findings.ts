@@ -1,6 +1,6 @@
 /** The one rule that decides what became of a saved sample. The recorder uses it to know when it can stop reading. */
 import { z } from "zod";
-import { type SavedPlan, type SavedSubject, seriesOf } from "../../schema/saved/sample.ts";
+import { type SavedPlan, type SavedSample, type SavedSubject, seriesOf } from "../../schema/saved/sample.ts";
 
 /** The latest response of one pod for one item of the sample. */
 const readingSchema = z.object({
@@ -23,12 +23,17 @@ export interface Finding extends Reading {
 
 type Located = Omit<Finding, "outcome">;
 
-const heightOf = ({ subject }: Located): number => ("height" in subject ? subject.height : 0);
+const heightOf = ({ subject }: Pick<Located, "subject">): number => ("height" in subject ? subject.height : 0);
 const isServed = ({ status }: Reading): boolean => status === "same" || status === "different";
 export const hasResponded = ({ status }: Pick<Reading, "status">): boolean =>
   status !== "unread" && status !== "silent";
 
-export function findingsOf(plan: SavedPlan, readings: readonly Reading[]): Finding[] {
+export interface SavedRun extends SavedPlan {
+  /** The pods whose volume this run has emptied. */
+  readonly wipedPods?: readonly string[];
+}
+
+export function findingsOf(plan: SavedRun, readings: readonly Reading[]): Finding[] {
   const located = readings.flatMap((reading) => {
     const subject = plan.sample.items[reading.item]?.subject;
     return subject === undefined ? [] : { ...reading, subject };
@@ -47,7 +52,7 @@ export function findingsOf(plan: SavedPlan, readings: readonly Reading[]): Findi
  * @param responses The responses of all pods for the same item
  */
 function outcomeOf(
-  plan: SavedPlan,
+  plan: SavedRun,
   reading: Located,
   series: readonly Located[],
   responses: readonly Located[],
@@ -71,7 +76,7 @@ function outcomeOf(
 }
 
 function outcomeOfAbsence(
-  { isArchive, sample, wipesPods = false }: SavedPlan,
+  { isArchive, sample, wipesPods = false, wipedPods = [] }: SavedRun,
   reading: Located,
   series: readonly Located[],
   responses: readonly Located[],
@@ -91,15 +96,20 @@ function outcomeOfAbsence(
     (one) => one.pod === reading.pod && ["block", seriesOf(subject)].includes(one.series),
   );
   if (isArchive !== false && !prunedBefore) return "lost";
-  return served.length > 0 || isOutgrown(series, reading.head ?? 0) ? "pruned" : "unknown";
+  return served.length > 0 || wipedPods.includes(reading.pod) || isOutgrown(sample, reading) ? "pruned" : "unknown";
 }
 
 /**
  * Returns true if the chain has grown by as many blocks as the pod kept when it was saved. Before that, a pod that keeps
  * a fixed number of blocks still has the newest item of the series. The first block is ignored, because many nodes keep it.
  */
-function isOutgrown(series: readonly Located[], head: number): boolean {
-  const heights = [...new Set(series.map(heightOf))].sort((one, other) => one - other);
-  const newest = heights.at(-1) ?? 0;
-  return head - newest >= newest - (heights[1] ?? newest);
+function isOutgrown({ items, pruned }: SavedSample, { pod, subject, head = 0 }: Located): boolean {
+  const heightsIn = (series: string): number[] => {
+    const own = items.filter((item) => item.pods.includes(pod) && seriesOf(item.subject) === series);
+    return [...new Set(own.map(heightOf))].sort((one, other) => one - other);
+  };
+  const series = seriesOf(subject);
+  const hasOwnRetention = pruned.some((one) => one.pod === pod && one.series === series);
+  const kept = heightsIn(hasOwnRetention ? series : "block").slice(1);
+  return head - Math.max(...heightsIn(series)) >= (kept.at(-1) ?? 0) - (kept[0] ?? 0);
 }

@@ -2,7 +2,7 @@ import type { BuiltInJudgement, EvidenceGap, Violation } from "../../analysis/ch
 import { plural } from "../../analysis/report/format.ts";
 import { formatNameList } from "../../schema/errors.ts";
 import type { SavedPlan, SavedSubject } from "../../schema/saved/sample.ts";
-import { type Finding, findingsOf, readingsSchema } from "./findings.ts";
+import { type Finding, findingsOf, readingsSchema, type SavedRun } from "./findings.ts";
 
 const property = "saved-data";
 const maxProofRows = 10;
@@ -15,7 +15,7 @@ const nouns: Readonly<Record<SavedSubject["kind"], string>> = {
   write: "write",
 };
 
-export function judge(plan: SavedPlan, observations: unknown): BuiltInJudgement {
+export function judge(plan: SavedRun, observations: unknown): BuiltInJudgement {
   const findings = findingsOf(plan, readingsSchema.parse(observations));
   const {
     kept = [],

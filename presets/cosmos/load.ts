@@ -9,15 +9,7 @@ import type { PresetLoad } from "../../workloads/core/preset-driver.ts";
 import { type Random, seededRandom } from "../../workloads/core/random.ts";
 import { Account } from "./account.ts";
 import { AccountPool } from "./account-pool.ts";
-import {
-  type Chain,
-  type Operator,
-  openChain,
-  operatorsFix,
-  readLimitMs,
-  readOperators,
-  startLimitMs,
-} from "./chain.ts";
+import { type Chain, openChain, operatorsFix, readLimitMs, readOperators, startLimitMs } from "./chain.ts";
 import { type Draw, smallSend } from "./draw.ts";
 import { requireBalance, requireFeeFunds } from "./funds.ts";
 import { queriesOf, readValidators } from "./queries.ts";
@@ -42,7 +34,7 @@ export async function connectCosmos(load: PresetLoad): Promise<LedgerConnector> 
   try {
     const chain = await openChain(load, load.endpoints, closed.signal);
     await requireBlockResults(chain);
-    const { all, own, operators, podsWithoutOperator } = await openAccounts(chain, load);
+    const { all, own, operators } = await openAccounts(chain, load);
     const first = own[0] as Account;
     await requireBalance(chain, first, "sendDenom");
     if (load.operations.some((name) => name !== "send")) await requireBalance(chain, first, "denom");
@@ -104,7 +96,7 @@ export async function connectCosmos(load: PresetLoad): Promise<LedgerConnector> 
       stateRules: cosmosStateRules(load.call, all, chain.sendDenom),
       chainTraits: { rejectedForms: [...rejected].map(([form, error]) => `${form} (${error})`) },
       costIncreases: () => chain.costs.increasesSince(trialPrice),
-      podsWithoutOperator,
+      operatedPods: operators.map(({ member }) => member.pod),
       close: async () => closed.abort(),
     };
   } catch (error) {
@@ -145,11 +137,9 @@ async function openAccounts({ nodes, prefix }: Chain, load: PresetLoad) {
     Promise.all(some.map((key) => Account.fromKey(key, prefix, validatorPrefix)));
   const keys = await load.readAccounts();
   const operators = await readOperators({ prefix, validatorPrefix }, load.spec.endpoints, load.credentials);
-  const hasValidator = ({ account }: Operator): boolean => addresses.includes(account.validatorAddress);
   return {
     all: await accountsOf(keys.all),
     own: await accountsOf(keys.own),
-    operators: operators.filter(hasValidator),
-    podsWithoutOperator: operators.filter((one) => !hasValidator(one)).map(({ member }) => member.pod),
+    operators: operators.filter(({ account }) => addresses.includes(account.validatorAddress)),
   };
 }

@@ -34,7 +34,7 @@ const fields = {
     .default(0)
     .meta({
       description:
-        "For `cosmos`: fixed fee per unit of gas. With the default of 0, the price is raised until the chain accepts it.",
+        "For `cosmos`: fixed fee per unit of gas. With the default of 0, the price is found before the load, and a later rise makes the run invalid.",
       examples: [0.025],
     }),
 };

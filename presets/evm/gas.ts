@@ -138,10 +138,15 @@ export class GasCost {
 
 /** Returns a function that lists the operations whose limit has risen since this call. */
 export function watchIncreases(limits: ReadonlyMap<string, GasCost>): () => CostIncreases {
-  const watched = [...limits].map(([operation, limit]) => ({ operation, limit, from: limit.value }));
+  const watched = [...limits].map(([operation, limit]) => ({
+    operation,
+    limit,
+    from: limit.value,
+    cost: limit.measured,
+  }));
   return () => ({
-    gas: watched.flatMap(({ operation, limit, from }) =>
-      limit.value > from ? { operation, from, to: limit.value } : [],
+    gas: watched.flatMap(({ operation, limit, from, cost }) =>
+      limit.measured > cost && limit.value > from ? { operation, from, to: limit.value } : [],
     ),
   });
 }

@@ -106,8 +106,8 @@ export interface LedgerConnector extends Connector {
   sampledKeys?(count: number): string[];
   readonly stateRules?: BuiltInStateRules;
   costIncreases?(): CostIncreases;
-  /** The members whose validators the driver cannot unjail, because it lacks the keys of their operators. */
-  readonly podsWithoutOperator?: readonly string[];
+  /** The members whose validators the driver unjails with the keys of their operators. */
+  readonly operatedPods?: readonly string[];
   /** What the connector learned about the chain before the load. */
   readonly chainTraits?: {
     /** Describes a transaction whose cost differed from its receipt at all members. */

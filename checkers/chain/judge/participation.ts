@@ -89,11 +89,14 @@ function reportSilence(
   const unseated = setHistoryOf(all)?.changes.at(-1)?.unseated;
   const lacksOperator = ({ validator }: Duty) =>
     unseated?.get(validator) === "jailed" &&
-    all.validatorSets?.podsWithoutOperator?.includes(validatorName(run, validator));
+    all.validatorSets?.operatedPods?.includes(validatorName(run, validator)) === false;
   if (first !== undefined && silent.every(lacksOperator)) {
-    const text = `nobody could unjail ${formatNames(names)}, because the driver does not have the operator's key.`;
+    const text = `nobody could unjail ${formatNames(names)}, because the driver does not act as its operator.`;
     return {
-      unknown: { text, fix: "Let `setup` create each member's validator with its key in ORRERY_OPERATOR_KEYS." },
+      unknown: {
+        text,
+        fix: "Let `setup` create each member's validator with its key in ORRERY_OPERATOR_KEYS, and use an operation of the preset.",
+      },
     };
   }
   const reason = unseated?.get(first?.validator ?? "");

@@ -12,8 +12,8 @@ import { digestOf } from "./transaction-watch.ts";
 const maxHeights = { sample: 32, archive: 1_024 };
 /** The number of heights that are requested again at a time if an archive fails to return them. */
 const maxRetriedHeights = 4;
-/** No further height is started with this many failures, because each of them needs a retry. */
-const maxFailures = maxHeights.sample;
+/** The first pass pauses for retries at this many failures, so that those that remain at its end can all be retried. */
+const maxFailures = 16;
 /** No further height is started after this time, so that the retries fit within `finishLimitMs`. */
 const firstPassLimitUs = 6_000_000;
 
@@ -29,10 +29,15 @@ export async function compareEarlierHistory(
   if (total === 0 || chain?.isLog || !faults.some(({ kind }) => faultTraits[kind]?.erases === "volumes")) return {};
   const history = new EarlierHistory(members, total);
   const untilUs = clock.nowUs() + firstPassLimitUs;
-  await mapLimited(spreadHeights(total, maxHeights[chain?.isArchive ? "archive" : "sample"]), async (height) => {
-    if (clock.nowUs() < untilUs && history.failureCount < maxFailures) await history.compare(height);
-  });
-  const unreadable = chain?.isArchive ? await history.retryFailures(clock) : undefined;
+  const heights = spreadHeights(total, maxHeights[chain?.isArchive ? "archive" : "sample"]);
+  while (heights.length > 0 && clock.nowUs() < untilUs) {
+    if (history.failures.length >= maxFailures) await history.retryFailures(clock, untilUs);
+    await mapLimited(heights.splice(0, maxHeights.sample), async (height) => {
+      if (clock.nowUs() < untilUs) await history.compare(height);
+    });
+  }
+  if (chain?.isArchive) await history.retryFailures(clock, clock.nowUs() + finalReadRetry.limitUs);
+  const [unreadable] = chain?.isArchive ? history.failures : [];
   return { ...history.differences, earlierHeights: { total, compared: history.compared, unreadable } };
 }
 
@@ -59,8 +64,8 @@ class EarlierHistory {
     this.#lastHeight = lastHeight;
   }
 
-  get failureCount(): number {
-    return this.#failures.size;
+  get failures(): string[] {
+    return [...this.#failures.values()];
   }
 
   async compare(height: number): Promise<void> {
@@ -88,15 +93,13 @@ class EarlierHistory {
     }
   }
 
-  /** Describes a failure that remains, if there is one. Only a few heights are retried at a time, because a rate limit can be the cause. */
-  async retryFailures(clock: Clock): Promise<string | undefined> {
-    const untilUs = clock.nowUs() + finalReadRetry.limitUs;
+  /** Retries only a few heights at a time, because a rate limit can be the cause of their failures. */
+  async retryFailures(clock: Clock, untilUs: number): Promise<void> {
     while (this.#failures.size > 0 && clock.nowUs() < untilUs) {
       await sleepUntil(clock, clock.nowUs() + finalReadRetry.everyUs);
       if (!this.#members.some(({ canRead }) => canRead)) break;
       const heights = [...this.#failures.keys()].slice(0, maxRetriedHeights);
       await Promise.all(heights.map((height) => this.compare(height)));
     }
-    return this.#failures.values().next().value;
   }
 }

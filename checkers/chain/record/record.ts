@@ -25,7 +25,7 @@ const rereadBlockCount = 400;
 const maxPositions = 1_000_000;
 
 type Worker = Pick<DriverWorker, "spec" | "index" | "clock" | "stop" | "over" | "startUs"> & {
-  readonly connector?: Pick<LedgerConnector, "podsWithoutOperator">;
+  readonly connector?: Pick<LedgerConnector, "operatedPods">;
 };
 type Settings = NonNullable<RunSpec["chain"]>;
 
@@ -169,7 +169,7 @@ class ChainRecorder implements BuiltInRecorder {
         validatorSets: {
           height: sets.height,
           problem: sets.problem,
-          podsWithoutOperator: this.#worker.connector?.podsWithoutOperator,
+          operatedPods: this.#worker.connector?.operatedPods ?? [],
         },
       }),
       ...(unlinked && { unlinkedHeight: unlinked.to + 1 }),

@@ -86,7 +86,7 @@ export class CosmosApplication extends CosmosStub {
     return {
       perform,
       costIncreases: () => connector.costIncreases?.(),
-      podsWithoutOperator: connector.podsWithoutOperator,
+      operatedPods: connector.operatedPods,
       rejectedForms: connector.chainTraits?.rejectedForms,
     };
   }

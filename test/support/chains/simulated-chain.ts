@@ -74,7 +74,7 @@ export interface SimulatedChain {
   /** Returns the validators that a block names. Member `n` is the validator `v<n>`, unless `hidesIdentities` is set. */
   validatorsIn?(height: number, member: number): BlockValidators;
   validatorSetAt?(height: number): ValidatorSet;
-  podsWithoutOperator?: readonly string[];
+  operatedPods?: readonly string[];
   hidesIdentities?: true;
   /** Overrides the validator that a member reports. The request fails if this returns undefined. */
   identityOf?(member: number): string | undefined;
@@ -257,7 +257,7 @@ export async function recordLoad(
   reader: BlockReader,
   workers: number,
   send: (sentMs: number) => { readonly transaction: string; readonly ok: boolean; readonly sender?: string },
-  conditions: Conditions & Pick<SimulatedChain, "podsWithoutOperator">,
+  conditions: Conditions & Pick<SimulatedChain, "operatedPods">,
 ): Promise<BuiltInRecording[]> {
   const { signal } = new AbortController();
   const experiment = experimentOf(spec, conditions);

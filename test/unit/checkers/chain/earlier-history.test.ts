@@ -67,3 +67,14 @@ test.each([
   const { states } = await judgeSimulated(chain);
   expect([states.retention, requested.size - served.size]).toEqual([expected, broken.length]);
 });
+
+test("the comparison of an archive continues after a burst of refused requests", async () => {
+  const chain = wipedChain(() => ["other"], true, 1_020);
+  const { contentsOf } = chain;
+  const refuse = failingTimes(40);
+  chain.contentsOf = (height, member, planned) => {
+    if (member === "2" && height < 990) refuse();
+    return contentsOf?.(height, member, planned) ?? [];
+  };
+  expect((await judgeSimulated(chain)).states.agreement).toBe("violated");
+});

@@ -22,6 +22,7 @@ function judge({ unseated, isSilent = () => false }: Seats, changes: Partial<Sim
   const seatedAt = (height: number) => all.filter((name) => name !== unseated(height)[0]);
   const chain = plainChain({
     members: all.length,
+    operatedPods: all.map((_, ordinal) => `member-${ordinal}`),
     blockMs: 250,
     validatorsIn: (height) => {
       const signers = seatedAt(height - 1).filter((name) => !isSilent(name, height));
@@ -100,11 +101,11 @@ test.each([
 });
 
 test.each([
-  ["member-0", "invalid", "nobody could unjail"],
-  ["member-1", "fail", "is still jailed"],
-])("if the driver lacks the operator of %s, a jailed member-0 makes the run %s", async (pod, expected, text) => {
+  ["member-1", "invalid", "nobody could unjail"],
+  ["member-0", "fail", "is still jailed"],
+])("if the driver operates only %s, a jailed member-0 makes the run %s", async (pod, expected, text) => {
   const seats = { unseated: jailedUntil(Number.POSITIVE_INFINITY), isSilent: isDown };
-  const { verdict, texts } = await judge(seats, { faults: [downtime], podsWithoutOperator: [pod] });
+  const { verdict, texts } = await judge(seats, { faults: [downtime], operatedPods: [pod] });
   expect([verdict, texts.participation]).toEqual([expected, expect.stringContaining(text)]);
 });
 

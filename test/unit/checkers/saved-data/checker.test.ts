@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { SampledKeys } from "../../../../checkers/durability/sampled-keys.ts";
+import type { SavedRun } from "../../../../checkers/saved-data/findings.ts";
 import { judge } from "../../../../checkers/saved-data/judge.ts";
 import { record } from "../../../../checkers/saved-data/record.ts";
 import { awaitResumption } from "../../../../checkers/saved-data/resumption.ts";
@@ -79,11 +80,7 @@ function simulate(behavior: Behavior, head = 2_000) {
 
 async function outcomeOf(
   after: Behavior,
-  {
-    before = sound,
-    head,
-    ...settings
-  }: { before?: Behavior; head?: number; isArchive?: boolean; wipesPods?: boolean } = {},
+  { before = sound, head, ...settings }: { before?: Behavior; head?: number } & Partial<SavedRun> = {},
 ): Promise<string> {
   const plan = {
     ...origin,
@@ -190,6 +187,13 @@ describe("the saved data", () => {
       expect(await outcomeOf(after, { ...settings, head: 2_100 })).toMatch(/^unknown.*too little/);
       expect(await outcomeOf(after, { ...settings, head: 4_000 })).toMatch(/^held.*counts as pruned/);
     }
+  });
+
+  test("may be missing entirely at pruning pods that the run has wiped", async () => {
+    const wipedPods = spec.endpoints.slice(1).map(({ pod }) => pod);
+    const synced: Behavior = (query) => query.pod > 0 && prunes(2_001)(query);
+    expect(await outcomeOf(synced, { isArchive: false, wipedPods })).toMatch(/^held.*counts as pruned/);
+    expect(await outcomeOf(prunes(2_001), { isArchive: false, wipedPods })).toMatch(/^unknown/);
   });
 
   test("is not checked if a short retention has removed all of it", async () => {

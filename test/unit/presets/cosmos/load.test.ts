@@ -170,8 +170,8 @@ test("forms that the chain does not accept are named and not sent, but forms tha
   expect(await perform(25)).toEqual([]);
 });
 
-test("the load names the members whose validator has an unknown operator", async () => {
-  expect((await chain.connect("send")).podsWithoutOperator).not.toContain("member-0");
+test("the load names the members whose validator it can unjail", async () => {
+  expect((await chain.connect("send")).operatedPods).toEqual(["member-0"]);
   chain.validators = [];
-  expect((await chain.connect("send")).podsWithoutOperator).toContain("member-0");
+  expect((await chain.connect("send")).operatedPods).toEqual([]);
 });
