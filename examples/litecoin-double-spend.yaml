@@ -27,6 +27,7 @@ network:
     head: { get: /rest/chaininfo.json, height: json.blocks }
     block: { call: block, hash: json.hash, parent: json.previousblockhash, height: json.height, transactions: json.tx }
     final: { depth: 6 }
+    quorum: any
   operations:
     pay: { call: pay, transaction: body }
 workload:

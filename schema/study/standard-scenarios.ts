@@ -112,6 +112,14 @@ function partScenarios(network: Network): StandardScenario[] {
   ];
 }
 
+/** A chain that counts confirmations promises no finality while two sides of a partition can both extend it. */
+function whyPartitionForks(network: Network, side: readonly number[] = []): string | undefined {
+  const { depth = 0 } = systemOf(network).finality?.(network) ?? {};
+  return depth > 0 && memberQuorumOf(network).includesQuorum(side) && hasQuorumWithout(network, side)
+    ? `both sides can produce blocks, so even a correct chain would fork by more than its depth of ${depth}`
+    : undefined;
+}
+
 function linkScenarios(network: Network): StandardScenario[] {
   const { name, target, leavesQuorum } = singleMemberOf(network);
   const { weights, includesQuorum } = memberQuorumOf(network);
@@ -125,6 +133,7 @@ function linkScenarios(network: Network): StandardScenario[] {
     fault: { kind: "partition", links: { between: [half, "others"] } },
     forMs: hasQuorum ? durationsMs.tolerated : durationsMs.outage,
     leavesQuorum: hasQuorum,
+    whyFatal: whyPartitionForks(network, halves[1]),
   };
   const isolate = (end: object) => ({ kind: "partition", links: { isolate: end } }) as const;
   const follower: StandardScenario = {
@@ -148,6 +157,7 @@ function linkScenarios(network: Network): StandardScenario[] {
       fault: isolate(target),
       forMs: durationsMs.tolerated,
       leavesQuorum,
+      whyFatal: whyPartitionForks(network, target.ordinals),
     },
     ...("role" in target ? [follower] : []),
     // In a smaller network, one half is a single member.

@@ -35,6 +35,11 @@ describe("the standard scenarios", () => {
     expect(cometbft.points.map(({ loaded }) => loaded.experiment.faults.length)).toEqual([0, ...Array(11).fill(1)]);
   });
 
+  test("omit the partitions if both sides can extend a chain that counts confirmations", async () => {
+    expect(skippedIn(await check("litecoin", { "network.replicas": "4" }))).toEqual(["minority-partition", "split"]);
+    expect(skippedIn(await check("litecoin", { "network.chain.quorum": "over 1/2" }))).toEqual([]);
+  });
+
   test("require progress only while a quorum is unaffected, within less time than the fault lasts", () => {
     const bounded = cometbft.points.filter(({ settings }) =>
       metricsOf(cometbft, `${settings.scenario}`).includes("finality_gap"),
