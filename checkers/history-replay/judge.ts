@@ -101,6 +101,7 @@ function judgeCoverage({ pod, goal, versions, comparison }: ReplayEvidence): Fin
     );
   const names = versions.map(({ name, fromHeight }) => (fromHeight === 0 ? name : `from height ${fromHeight} ${name}`));
   const counts = compared.map(({ subject, heights }) => `${subject} at ${plural(heights, "height")}`);
-  const text = `${pod} synced heights ${firstHeight} to ${goal} with ${names.join(", and ")}; compared: ${counts.join(", ")}`;
+  const reached = Math.max(goal, ...compared.map(({ highest }) => highest));
+  const text = `${pod} synced heights ${firstHeight} to ${reached} with ${names.join(", and ")}; compared: ${counts.join(", ")}`;
   return { held: { replay: text } };
 }

@@ -5,6 +5,8 @@ import type { Branch, FinalBlockResult, FinalBlocks } from "./final-blocks.ts";
 import { type ChainFindings, type ChainRun, fixes, formatRunTime } from "./run.ts";
 
 const maxShownHeights = 5;
+/** A shorter time between the start of a fork and its finality is not mentioned. */
+const minReportedLeadMs = 2_000;
 
 /**
  * Adds a violation if members finalized different blocks at the same height, or returned different contents for one.
@@ -79,8 +81,16 @@ function describeFork(run: ChainRun, blocks: FinalBlocks, forked: readonly numbe
   return {
     kind: "forked-chain",
     cause,
-    text: `${cause}, seen at ${formatRunTime(run, seenAtMs)}: ${sides.join(", but ")}${range}`,
+    text: `${cause}, seen at ${formatRunTime(run, seenAtMs)}: ${sides.join(", but ")}${range}${originClause(run, branches, seenAtMs)}`,
     atMs: Math.round(seenAtMs - run.measureFromMs),
     proof: { caption: `The ${terms.finalBlocks} of each branch`, heads: [terms.height, ...names], rows },
   };
+}
+
+/** A fork becomes a violation when it is final, but its cause is in the logs of the time at which it began. */
+function originClause(run: ChainRun, branches: readonly Branch[], seenAtMs: number): string {
+  const { data, texts } = run.all.chain_blocks;
+  const firstReadUs = ({ hash }: Branch) => data.time_us[data.hash.indexOf(texts.hash.indexOf(hash))] ?? Infinity;
+  const atMs = Math.min(...branches.map(firstReadUs)) / 1000;
+  return seenAtMs - atMs > minReportedLeadMs ? `; the first branch had begun by ${formatRunTime(run, atMs)}` : "";
 }

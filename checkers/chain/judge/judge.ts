@@ -31,6 +31,7 @@ import { judgeEquivocation, judgeParticipation } from "./participation.ts";
 import { longestQuorumGapMs } from "./quorum-gap.ts";
 import { judgeChainRecovery } from "./recovery.ts";
 import { judgeRetention } from "./retention.ts";
+import { findRewind, type Rewind } from "./rewind.ts";
 import { type ChainFindings, type ChainRun, emptyFindings, fixes } from "./run.ts";
 import { weightsDueAt } from "./set-changes.ts";
 import { TransactionLookup } from "./transaction-lookup.ts";
@@ -80,6 +81,8 @@ export function judge(analyzed: JudgeInput, settings: ChainRun["settings"]): Bui
   const share = twins.length === 0 ? [] : [describeByzantineShare(spec.endpoints, settings.depth)];
   judgeAgreement(run, blocks, share, findings);
   const isForked = findings.violations.length > 0;
+  if (isForked && settings.depth > 0 && finality?.quorumRule !== "any" && run.faults.some(({ shape }) => shape?.cut))
+    findings.notes.push("if one member can produce blocks alone, as in proof of work, set `chain.quorum` to `any`");
   const coverage = judgeCoverage(run, blocks, members, findings);
   const lostHeights = judgeRetention(run, blocks, members, isForked ? [] : share, findings);
   if (twins.length > 0) judgeTwins(run, twins, blocks, share, findings);
@@ -92,11 +95,14 @@ export function judge(analyzed: JudgeInput, settings: ChainRun["settings"]): Bui
   const isSplit = blocks.heights.some((height) => blocks.differ(height, "last"));
   const isReread = settings.isLog && run.all.unreadEntries === undefined && !run.all.isInterrupted;
   const lookup = new TransactionLookup(run, blocks, lostHeights);
-  const reversals = isSplit ? [] : reportReversals(run, lookup, findings);
-  const haltedUntilMs = isSplit ? undefined : judgeChainRecovery(run, findings);
+  const rewind = findings.metrics.changed_final_blocks && !settings.isLog ? findRewind(run, blocks) : undefined;
+  const reversals = isSplit || rewind?.hidesBlocks ? [] : reportReversals(run, lookup, findings);
+  const haltedUntilMs = isSplit || rewind?.hidesProgress ? undefined : judgeChainRecovery(run, findings);
   if (isSplit) skipAfterFork(["recovery", "catch-up"], experiment.waive, findings);
+  else if (rewind?.hidesProgress) skipAfterRewind(["recovery", "catch-up"], rewind, findings);
   else judgeCatchUp(run, members, findings);
   if (hasTransactions && isSplit && !isReread) skipAfterFork(["inclusion", "uniqueness"], experiment.waive, findings);
+  else if (hasTransactions && rewind?.hidesBlocks) skipAfterRewind(["inclusion", "uniqueness"], rewind, findings);
   else if (hasTransactions) judgeTransactions(run, lookup, Object.keys(system.times), findings);
   const gaps = finalityGapsOf(run, haltedUntilMs);
   const stall = measureBlockTimes(run, blocks, gaps, haltedUntilMs === never, findings);
@@ -205,6 +211,11 @@ function skipAfterFork(
     if (waive?.includes("agreement")) findings.unknown.push({ text: `${text}.`, fix: fixes.logs, property });
     else findings.notChecked[property] = text;
   }
+}
+
+function skipAfterRewind(properties: readonly ChainProperty[], { text }: Rewind, findings: ChainFindings): void {
+  const fix = "Find out why the members lost their final blocks.";
+  for (const property of properties) findings.unknown.push({ text: `${text}.`, fix, property });
 }
 
 function whyNoValue({ terms }: ChainRun, metric: string, isSplit: boolean, { metrics }: ChainFindings): string {

@@ -215,11 +215,15 @@ function describeChange(run: ChainRun, blocks: FinalBlocks, heights: number): Vi
       before.atMs < healedAtMs &&
       healedAtMs <= after.atMs,
   );
+  const alike = changes.filter(
+    (one) => one.before.hash === before.hash && one.after.hash === after.hash && one.after.height === after.height,
+  );
+  const pods = [...new Set(alike.map((one) => podNameOf(run, one.after.member)))].sort();
   const action =
     before.hash === ""
       ? `added a ${terms.finalBlock}`
-      : `${after.hash === "" ? "lost" : "replaced"} its ${terms.finalBlock}`;
-  const cause = `${podNameOf(run, after.member)} ${action} at ${terms.height} ${after.height}${isHealed ? " after the partition healed" : ""}`;
+      : `${after.hash === "" ? "lost" : "replaced"} ${pods.length > 1 ? "their" : "its"} ${terms.finalBlock}`;
+  const cause = `${formatNames(pods)} ${action} at ${terms.height} ${after.height}${isHealed ? " after the partition healed" : ""}`;
   const rows = changes
     .slice(0, maxRows)
     .map(({ before, after }) => [
@@ -244,7 +248,9 @@ function describeLoss(run: ChainRun, blocks: FinalBlocks, lost: readonly number[
   const { terms, timelines } = run;
   const lowest = lost[0] ?? 0;
   const highest = lost.at(-1) ?? 0;
-  const cause = `all members lost ${plural(lost.length, terms.finalBlock, terms.finalBlocks)}`;
+  const highestHead = Math.max(...timelines.map((one) => one.at().head));
+  const hasUnreadLoss = lowest === blocks.heights[0] && highestHead < lowest - 1;
+  const cause = `all members lost ${hasUnreadLoss ? "at least " : ""}${plural(lost.length, terms.finalBlock, terms.finalBlocks)}`;
   const finalAtMs = run.finals.reachedAtMs(highest);
   const fellAtMs = timelines.map(
     (timeline) =>
@@ -258,7 +264,7 @@ function describeLoss(run: ChainRun, blocks: FinalBlocks, lost: readonly number[
   return {
     kind: "changed-final-block",
     cause,
-    text: `${cause}, at ${range}; the highest head at the end was ${Math.max(...timelines.map((one) => one.at().head))}`,
+    text: `${cause}, at ${range}; the highest head at the end was ${highestHead}`,
     atMs: Math.round(Math.max(...fellAtMs) - run.measureFromMs),
     proof: {
       caption: `${upperFirst(terms.finalBlocks)} that no member has any more`,

@@ -155,6 +155,15 @@ test("a fork is reported with a table of its branches", async () => {
   });
 });
 
+test("a fork that needs confirmations says when it began", async () => {
+  const chain = plainChain({ depth: 4 });
+  chain.view = (member, ms) => ({
+    head: chain.heightAt(ms),
+    ...(member > 1 && { branch: { name: "other", from: 9 } }),
+  });
+  expect((await judgeSimulated(chain)).texts.agreement).toMatch(/seen at 7[. ].*had begun by 3[. ]/);
+});
+
 test("transactions are not judged after a fork", async () => {
   const { metrics, explain } = await judgeWith(({ heightAt }, member, ms) => ({
     head: heightAt(ms),

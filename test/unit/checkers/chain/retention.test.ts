@@ -24,6 +24,23 @@ test("losing final blocks on all members is a violation, and the transactions in
   expect(metrics).toMatchObject({ changed_final_blocks: 4, lost_transactions: 16, stuck_members: 0 });
 });
 
+test("a chain that grows again from an old height has lost blocks, but is not said to have halted", async () => {
+  const chain = plainChain({ objectives }, 360);
+  chain.view = (_, ms) =>
+    ms < 8_000 ? { head: chain.heightAt(ms) } : { head: chain.heightAt(ms) - 258, branch: { name: "new", from: 111 } };
+  const { verdict, violations = [], metrics, texts } = await judgeSimulated(chain);
+  expect(verdict).toBe("fail");
+  expect(violations.map(({ cause }) => cause)).toEqual([expect.stringMatching(/^all members lost at least \d+ final/)]);
+  expect(texts.recovery).toMatch(/^the chain fell back to height 110, and then rose to/);
+  expect(metrics).not.toHaveProperty("lost_transactions");
+});
+
+test("all members that replace a final block are named", async () => {
+  const chain = plainChain({ members: 2 });
+  chain.view = (_, ms) => ({ head: chain.heightAt(ms), ...(ms > 8_500 && { branch: { name: "new", from: 11 } }) });
+  expect((await judgeSimulated(chain)).texts.retention).toContain("member-0 and member-1 replaced their final block");
+});
+
 test("a run does not pass if final blocks are missing and a member that may have them does not respond", async () => {
   const chain = rewound();
   const { view } = chain;
