@@ -10,6 +10,9 @@ network:
     go: [github.com/CosmWasm/wasmd/cmd/wasmd@v0.60.8, github.com/bytedance/sonic@v1.15.0] # the older sonic needs an older Go
     cgo: true
   replicas: 4
+  # With equal weights, the older release also rejects the newer one's proposals. CometBFT 0.38.27 changed the median
+  # time of a block for the case that some validators have exactly half of the weight.
+  weights: [3, 3, 3, 2]
   cpu: 150m
   memory: 512Mi
   files: { /setup.sh: !file setup/cosmos.sh }

@@ -7,6 +7,7 @@ experiment:
       block: {call: block, hash: json.hash, headers: {}, height: json.height, parent: json.previousblockhash, transactions: json.tx}
       final: {depth: 6}
       head: {get: /rest/chaininfo.json, headers: {}, height: json.blocks}
+      quorum: any
     command: [sh, /node.sh]
     connector: |
       import type { CustomConnector } from "orrery";

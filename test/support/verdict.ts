@@ -3,7 +3,7 @@ import type { Summary } from "../../schema/results/summary.ts";
 import { busyMachine } from "./runner/tally.ts";
 
 /** The fields of a summary that determine the result of a test. */
-type RunOutcome = Pick<Summary, "verdict" | "reasons" | "objectives">;
+type RunOutcome = Pick<Summary, "verdict" | "reasons" | "objectives" | "damage">;
 
 /** The last attempt at a run. `discarded` is the summary of the first attempt, or null if there was only one. */
 export type Measured<Run> = Run & { readonly discarded: RunOutcome | null };
@@ -21,10 +21,11 @@ const isInvalidByMachine = ({ verdict, reasons }: RunOutcome): boolean =>
 
 const missedObjectives = ({ objectives }: RunOutcome) => objectives.filter(({ met }) => !met);
 
-/** Lists the reasons why a run is invalid, and the objectives that it missed. */
+/** Lists the reasons why a run is invalid, its damage, and the objectives that it missed. */
 const findingsOf = (summary: RunOutcome): string =>
   [
     ...summary.reasons.map(({ text }) => text),
+    ...(summary.damage ?? []).map(({ text }) => `Damage: ${text}.`),
     ...missedObjectives(summary).map((objective) => `Missed objective: ${JSON.stringify(objective)}.`),
   ].join(" ");
 
