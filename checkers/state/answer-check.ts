@@ -24,6 +24,8 @@ export class AnswerCheck implements MemberCheck {
   readonly #samples: number[] = [];
   readonly #answersByHeight = new Map<number, StateAnswer[]>();
   readonly #latest = new Map<string, StateAnswer>();
+  /** The final height of each pod at its previous visit. */
+  readonly #finals = new Map<string, number>();
   readonly #traced = new Set<string>();
 
   constructor(
@@ -55,6 +57,7 @@ export class AnswerCheck implements MemberCheck {
       this.#latest.set(member.pod, result.value);
       await this.#traceConflict(result.value);
     }
+    await this.#compareIfStopped(visit);
     const newest = results.at(-1);
     if (newest?.status === "rejected") throw newest.reason;
   }
@@ -66,6 +69,17 @@ export class AnswerCheck implements MemberCheck {
       if (latest === undefined || !coversLoad(latest, this.#observed.end)) return false;
       return this.#members.length === 1 || this.#answersByHeight.get(latest.height)?.some((other) => other.pod !== pod);
     });
+  }
+
+  /** A member that computes another state often stops at that height, which may lie between two samples. */
+  async #compareIfStopped({ member, final, atMs }: Visit): Promise<void> {
+    const hasStopped = this.#finals.get(member.pod) === final && final < (this.#samples.at(-1) ?? 0);
+    this.#finals.set(member.pod, final);
+    if (!hasStopped || this.#answersByHeight.has(final)) return;
+    // Members that are down or behind cannot answer. The sampled heights decide whether evidence is missing.
+    const results = await Promise.allSettled(this.#members.map((one) => this.#read({ member: one, atMs }, final)));
+    const own = results[this.#members.indexOf(member)];
+    if (own?.status === "fulfilled") await this.#traceConflict(own.value);
   }
 
   /** Returns the answer's first part. */
