@@ -82,7 +82,7 @@ export function judge(analyzed: JudgeInput, settings: ChainRun["settings"]): Bui
   judgeAgreement(run, blocks, share, findings);
   const isForked = findings.violations.length > 0;
   if (isForked && settings.depth > 0 && finality?.quorumRule !== "any" && run.faults.some(({ shape }) => shape?.cut))
-    findings.notes.push("if one member can produce blocks alone, as in proof of work, add `quorum: any` to `chain`");
+    findings.notes.push("if one member can produce blocks alone, as in proof of work, set the chain's quorum to `any`");
   const coverage = judgeCoverage(run, blocks, members, findings);
   const lostHeights = judgeRetention(run, blocks, members, isForked ? [] : share, findings);
   if (twins.length > 0) judgeTwins(run, twins, blocks, share, findings);
