@@ -1,9 +1,11 @@
-import { faultKindsOf, faultTraits, kindNeeds } from "../../schema/faults/faults.ts";
+import { type FaultKind, kindNeeds } from "../../schema/faults/faults.ts";
 import { readBackLimitMs } from "../../schema/run/time-limits.ts";
 import { readSavedNetwork } from "../../schema/saved/read-file.ts";
 import { emptySample } from "../../schema/saved/sample.ts";
 import type { BuiltInChecker } from "../checker.ts";
 import { limits } from "../shared/liveness/limits.ts";
+
+const emptiesVolumes = (kind: FaultKind): boolean => kindNeeds(kind, "volume-deletion");
 
 /** Checks that a network still serves the sample in the file that it started from. */
 export const savedData: BuiltInChecker = {
@@ -16,7 +18,7 @@ export const savedData: BuiltInChecker = {
   metrics: {},
   violations: { "lost-saved-data": { description: "Data of the saved network was lost or changed." } },
   plan: (experiment, system) => {
-    const { network, waive } = experiment;
+    const { network, waive, prepareFor = [] } = experiment;
     const layout = system.savedLayout?.(network);
     if (layout?.from === undefined) return undefined;
     const { manifest } = readSavedNetwork(layout.from);
@@ -24,7 +26,7 @@ export const savedData: BuiltInChecker = {
     const { isArchive, settle = limits.settleMs } = system.finality?.(network) ?? {};
     const resumeLimitMs = layout.countsSlots ? 4 * settle : undefined;
     const sample = waive?.includes("saved-data") ? emptySample : manifest.sample;
-    const wipesPods = faultKindsOf(experiment).some((kind) => kindNeeds(kind, "volume-deletion"));
+    const wipesPods = prepareFor.some(emptiesVolumes);
     const saved = { savedAt, generation, sample, isArchive, wipesPods, resumeLimitMs };
     return { spec: { saved }, afterLoadMs: 3 * readBackLimitMs + (resumeLimitMs ?? 0) };
   },
@@ -37,7 +39,7 @@ export const savedData: BuiltInChecker = {
     return saved && worker.index === 0 ? (await import("./record.ts")).record(worker, saved) : undefined;
   },
   judge: async ({ spec, faults, observations }) => {
-    const wipes = faults.filter(({ kind }) => faultTraits[kind].erases === "volumes");
+    const wipes = faults.filter(({ kind }) => emptiesVolumes(kind));
     const wipedPods = wipes.flatMap(({ members }) => members.map(({ pod }) => pod));
     return spec.saved && (await import("./judge.ts")).judge({ ...spec.saved, wipedPods }, observations[0]);
   },

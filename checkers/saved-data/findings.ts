@@ -90,13 +90,14 @@ function outcomeOfAbsence(
   const served = series.filter((one) => isServed(one) && heightOf(one) > lowest);
   if (served.some((one) => heightOf(one) < heightOf(reading))) return "lost";
   // A pod that was wiped may have synced from a snapshot.
-  if (wipesPods && 2 * responses.filter(({ status }) => status === "absent").length <= responses.length)
+  const isWiped = wipedPods.includes(reading.pod);
+  if ((isWiped || wipesPods) && 2 * responses.filter(({ status }) => status === "absent").length <= responses.length)
     return "pruned";
   const prunedBefore = sample.pruned.some(
     (one) => one.pod === reading.pod && ["block", seriesOf(subject)].includes(one.series),
   );
   if (isArchive !== false && !prunedBefore) return "lost";
-  return served.length > 0 || wipedPods.includes(reading.pod) || isOutgrown(sample, reading) ? "pruned" : "unknown";
+  return served.length > 0 || isWiped || isOutgrown(sample, reading) ? "pruned" : "unknown";
 }
 
 /**

@@ -38,7 +38,7 @@ export const savedPlanSchema = z.strictObject({
   sample: sampleSchema,
   /** The value of `chain.archive`, if the experiment states it. */
   isArchive: z.boolean().optional(),
-  /** True if this run, or another run of its study, can empty the volume of a pod. */
+  /** True if an earlier run of the same study may have emptied the volume of any pod. */
   wipesPods: z.boolean().optional(),
   /** For a chain that counts slots by the clock: the time within which it must finalize a block before the load. */
   resumeLimitMs: z.number().positive().optional(),

@@ -207,6 +207,13 @@ describe("the saved data", () => {
     expect(await outcomeOf(prunes(1_000), { wipesPods: true, before: synced })).toMatch(/^violated.*heights 1 to/);
   });
 
+  test("may be missing at the pod that the run has wiped, but not at another one", async () => {
+    const wipedPods = spec.endpoints.slice(0, 1).map(({ pod }) => pod);
+    const missingAt = (pod: number) => outcomeOf((query) => query.pod === pod && prunes(2_001)(query), { wipedPods });
+    expect(await missingAt(0)).toMatch(/^held.*counts as pruned/);
+    expect(await missingAt(1)).toMatch(/^violated.*lost 32 blocks/);
+  });
+
   test("must be complete at every pod of an archive", async () => {
     const lacksState: Behavior = ({ data, pod, at }) => data === "state" && pod === 2 && at === 1 && "absent";
     expect(await outcomeOf(lacksState, { isArchive: true })).toMatch(/^violated.*lost 1 state/);
