@@ -11,6 +11,7 @@ import { isNode, type JsonSchema, schemaNodesAt, writtenJsonSchema } from "../js
 import type { PodGroup } from "../network/groups.ts";
 import { endpointGroups } from "../placement/endpoint-groups.ts";
 import { type AnySystem, systemOf } from "../systems/index.ts";
+import { whyPartitionForks } from "./member-quorum.ts";
 import { twinPartitions } from "./twin-partitions.ts";
 
 /** A fault as written in an experiment, without its timing fields. */
@@ -79,8 +80,7 @@ export function faultChoices(experiment: Experiment, kinds?: readonly WrittenFau
     (kind) => faultTraits[kind].erases === "volumes" && supportsFault(experiment.network, kind),
   );
   const defaultKinds = [...system.faults, ...linkFaultKinds].filter(
-    (kind) =>
-      kinds === "all" || !faultTraits[kind].search.isOptIn || (faultTraits[kind].startsLate && system.hasBlocks),
+    (kind) => kinds === "all" || isTriedByDefault(kind, experiment),
   );
   return (typeof kinds === "object" ? kinds : defaultKinds).flatMap((kind) => {
     const { fields, required } = fieldsOf(nodes, kind);
@@ -111,6 +111,16 @@ export function faultChoices(experiment: Experiment, kinds?: readonly WrittenFau
     const rule = `this network does not support the fault ${kind}.`;
     throw new InputError([{ path: "break.with", rule, fix: `Leave ${kind} out.` }]);
   });
+}
+
+function isTriedByDefault(kind: WrittenFaultKind, { network }: Experiment): boolean {
+  const { hasBlocks, members } = systemOf(network);
+  if (kind === "partition") {
+    const ordinals = Array.from({ length: members(network) }, (_, ordinal) => ordinal);
+    return ordinals.every((isolated) => whyPartitionForks(network, [isolated]) === undefined);
+  }
+  const { search, startsLate } = faultTraits[kind];
+  return !search.isOptIn || Boolean(startsLate && hasBlocks);
 }
 
 /** Lists the faults of a varied experiment that have the same kinds as `choices`. It need not support all these kinds. */

@@ -6,7 +6,7 @@ import { heaviestFirst, splitTwinSides } from "../network/validators.ts";
 import { layoutOf } from "../saved/layout.ts";
 import { systemOf } from "../systems/index.ts";
 import type { WrittenFault } from "./fault-choices.ts";
-import { memberQuorumOf } from "./member-quorum.ts";
+import { hasQuorumWithout, memberQuorumOf, whyPartitionForks } from "./member-quorum.ts";
 
 /** A scenario with at most one fault. */
 export interface StandardScenario {
@@ -74,11 +74,6 @@ export function standardScenarios(network: Network): StandardScenario[] {
 const whyDataIsLost = (network: Network): string | undefined =>
   supportsFault(network, "disk") ? undefined : "the members have no volume, so their data would be lost";
 
-function hasQuorumWithout(network: Network, absent: readonly number[]): boolean {
-  const { weights, includesQuorum } = memberQuorumOf(network);
-  return includesQuorum([...weights.keys()].filter((ordinal) => !absent.includes(ordinal)));
-}
-
 /** Selects the member whose loss is hardest to tolerate: the leader, or else the heaviest one that a quorum can spare. */
 function singleMemberOf(network: Network) {
   const { weights } = memberQuorumOf(network);
@@ -110,14 +105,6 @@ function partScenarios(network: Network): StandardScenario[] {
       forMs: durationsMs.outage,
     })),
   ];
-}
-
-/** A chain that counts confirmations promises no finality while two sides of a partition can both extend it. */
-function whyPartitionForks(network: Network, side: readonly number[] = []): string | undefined {
-  const { depth = 0 } = systemOf(network).finality?.(network) ?? {};
-  return depth > 0 && memberQuorumOf(network).includesQuorum(side) && hasQuorumWithout(network, side)
-    ? `both sides can produce blocks, so even a correct chain would fork by more than its depth of ${depth}`
-    : undefined;
 }
 
 function linkScenarios(network: Network): StandardScenario[] {

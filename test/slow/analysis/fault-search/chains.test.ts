@@ -107,3 +107,13 @@ test("with a quorum_gap objective, a search keeps it, makes enclosing faults lon
   const last = schedule.faults.findLast(({ atMs }) => atMs < endMs) ?? span;
   expect(endMs - search.pastRuns.endOf(last)).toBeGreaterThan(10_000);
 });
+
+test("a search partitions a chain that one member can extend only on request", async () => {
+  const kindsFor = async (quorum: string, requested?: ["partition"]) => {
+    const { experiment } = await loadExperiment("examples/litecoin.yaml", { "network.chain.quorum": quorum });
+    return faultChoices(experiment, requested).map(({ fault }) => fault.kind);
+  };
+  expect(await kindsFor("any")).not.toContain("partition");
+  expect(await kindsFor("any", ["partition"])).toContain("partition");
+  expect(await kindsFor("over 1/2")).toContain("partition");
+});
