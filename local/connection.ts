@@ -20,7 +20,7 @@ import { kubeConfigOf } from "../targets/kube-client.ts";
 import type { PrepareContext, TargetModule, TargetSettings } from "../targets/module.ts";
 import { doctor } from "../toolchain/doctor.ts";
 import { OrreryHome } from "../toolchain/home.ts";
-import { installedKubernetesPlugin } from "../toolchain/installed-plugin.ts";
+import { neededPluginTools } from "../toolchain/installed-plugin.ts";
 import { hasMemoryForTwoCompilers, runTaskGroup } from "../toolchain/parallel.ts";
 import {
   clusterTools,
@@ -102,7 +102,7 @@ async function bringUp(
 ): Promise<{ readonly cluster: ClusterInfo; readonly tools: Tools }> {
   const forImages = [...imageTools, ...toolsForImages(hostBuilt)];
   const needed = [...clusterTools, ...forImages, ...pulumiTools];
-  const plugin = (await installedKubernetesPlugin(home)) === undefined ? ["kubernetes-plugin"] : [];
+  const plugin = await neededPluginTools(home);
   return await runTaskGroup(options.signal, async (start) => {
     const tools = await startResolvingTools(home, [...needed, ...plugin], options, start);
     const compiled = start(async (signal) => {

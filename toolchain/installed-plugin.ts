@@ -35,6 +35,11 @@ export async function installedKubernetesPlugin(
   return newest && { pluginPath: newest.path, pluginText: newest.version };
 }
 
+/** Returns the name of the tool that provides the Kubernetes plugin, or no name if a plugin is already installed. */
+export async function neededPluginTools(home: OrreryHome, environment?: NodeJS.ProcessEnv): Promise<string[]> {
+  return (await installedKubernetesPlugin(home, environment)) === undefined ? ["kubernetes-plugin"] : [];
+}
+
 /** Returns the completely downloaded plugins with an accepted version in a Pulumi plugin folder. */
 async function pluginsIn(folder: string): Promise<{ readonly path: string; readonly version: string }[]> {
   const names: string[] = await readdir(folder).catch((error: NodeJS.ErrnoException) => {

@@ -7,7 +7,7 @@ import { condaClient, installFromConda } from "./install/conda.ts";
 import { buildWithGo, pruneBuildCache, requireBuildSpace } from "./install/go-build.ts";
 import { installFromPackages, installHint } from "./install/packages.ts";
 import { installFromRelease, ReleaseUnavailable } from "./install/release.ts";
-import { installedKubernetesPlugin } from "./installed-plugin.ts";
+import { neededPluginTools } from "./installed-plugin.ts";
 import { withLock } from "./lock.ts";
 import { unreachableReason } from "./network.ts";
 import { runTaskGroup, type StartTask } from "./parallel.ts";
@@ -290,8 +290,7 @@ function entryOf(name: string, folder: string, manifest: Manifest, source: ToolS
 /** Removes Go's caches once all commonly needed tools have been built. */
 async function pruneGoCachesIfDone(home: OrreryHome, options: ResolveOptions): Promise<void> {
   const table: ToolTable = options.table ?? tools;
-  const plugin =
-    (await installedKubernetesPlugin(home, options.environment)) === undefined ? ["kubernetes-plugin"] : [];
+  const plugin = await neededPluginTools(home, options.environment);
   for (const name of [...pulumiTools, ...plugin, ...clusterTools]) {
     if (table[name]?.build === undefined) continue;
     if ((await locateTool(home, name, options)) === undefined) return;
