@@ -1,4 +1,5 @@
 import type { PlannedMemberFault } from "../../../schema/run/spec.ts";
+import { reportsStop } from "./container-scripts.ts";
 import type { FaultHandler } from "./context.ts";
 import { createKillAction, killFault } from "./kill.ts";
 import { crashCommandAfter, formatExecResult } from "./signal-scripts.ts";
@@ -74,7 +75,9 @@ export const corruptFault: FaultHandler = {
     const act = createKillAction(async ({ kubernetes, spec }, member, { name, volumePaths = [] }, onStopped) => {
       const command = crashCommandAfter(damageScript(wanted, volumePaths));
       const end = await kubernetes.exec(spec.pods.namespace, name, command, {
-        onOutput: onStopped,
+        onOutput: (text) => {
+          if (reportsStop(text)) onStopped();
+        },
         limitMs: corruptTimeoutMs,
       });
       const damaged = parseDamageOutput(end.output);

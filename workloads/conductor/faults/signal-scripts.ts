@@ -55,8 +55,7 @@ done
  * holds the volume that the replacement pod needs. The script therefore stops the processes and prints a line. It kills
  * them once SIGTERM is pending for one of them, or after five seconds. The caller deletes the pod in between.
  *
- * @param whileStopped A script that runs while the processes are stopped, with their PIDs as its arguments. It must
- * print nothing until it is done, because the first output makes the conductor delete the pod.
+ * @param whileStopped A script that runs while the processes are stopped, with their PIDs as its arguments.
  */
 export const crashCommandAfter = (whileStopped: string): PodCommand =>
   shellCommand(`${stopProcessesScript}${whileStopped}
