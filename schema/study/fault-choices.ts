@@ -5,7 +5,7 @@ import { type Experiment, schemaFor } from "../experiment.ts";
 import { crossFieldProblems, supportsFault } from "../experiment-problems.ts";
 import { crashPointFields } from "../faults/crash-points.ts";
 import { faultTraits, type WrittenFaultKind } from "../faults/faults.ts";
-import { linkFaultKinds } from "../faults/link-faults.ts";
+import { linkFaultKinds, linkFaults } from "../faults/link-faults.ts";
 import { withDeadline } from "../faults/timing.ts";
 import { isNode, type JsonSchema, schemaNodesAt, writtenJsonSchema } from "../json-schema.ts";
 import type { PodGroup } from "../network/groups.ts";
@@ -115,11 +115,11 @@ export function faultChoices(experiment: Experiment, kinds?: readonly WrittenFau
 
 function isTriedByDefault(kind: WrittenFaultKind, { network }: Experiment): boolean {
   const { hasBlocks, members } = systemOf(network);
-  if (kind === "partition") {
-    const ordinals = Array.from({ length: members(network) }, (_, ordinal) => ordinal);
-    return ordinals.every((isolated) => whyPartitionForks(network, [isolated]) === undefined);
-  }
-  const { search, startsLate } = faultTraits[kind];
+  const { search, startsLate, canLoseData } = faultTraits[kind];
+  const separatesMembers = kind in linkFaults && canLoseData;
+  const ordinals = Array.from({ length: members(network) }, (_, ordinal) => ordinal);
+  if (separatesMembers && ordinals.some((isolated) => whyPartitionForks(network, [isolated]) !== undefined))
+    return false;
   return !search.isOptIn || Boolean(startsLate && hasBlocks);
 }
 
