@@ -126,13 +126,25 @@ async function copyAll(transfers: readonly Transfer[], progress: TransferProgres
   progress.finish();
 }
 
+/**
+ * Makes the files below the working folder durable. The official BusyBox ignores the options of `sync` and flushes every
+ * disk of the node, which can disturb other runs. It therefore flushes file by file, unless that would take too long.
+ */
+export const flushScript = `if sync --help 2>&1 | grep -q -e -f; then
+  sync -f .
+elif [ "$(find . -path ./lost+found -prune -o -print | head -n 10001 | wc -l)" -le 10000 ]; then
+  find . -path ./lost+found -prune -o '(' -type f -o -type d ')' -exec fsync {} + || sync
+else
+  sync
+fi`;
+
 async function copy(transfer: Transfer, progress: TransferProgress, signal: AbortSignal): Promise<void> {
   const { config, namespace, claim, source } = transfer;
   const text = `set -e
 cd ${loaderVolumePath}
 find . -mindepth 1 -maxdepth 1 ! -name lost+found -exec rm -rf {} +
 tar -x -o --strip-components ${source.folder?.split("/").length ?? 0}
-sync -f .`;
+${flushScript}`;
   const stdin = Readable.from(progress.count(source.read()), { highWaterMark: 2 });
   await runScript(transfer, { container: podShell.container, text, stdin, signal });
   if (!stdin.readableEnded) throw new Error(`${transfer.pod} stopped reading before the end of ${source.name}`);

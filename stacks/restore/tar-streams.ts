@@ -1,6 +1,6 @@
 /** Building blocks for streams of tar data. */
 import { Header, type HeaderData, Parser, Pax } from "tar";
-import type { VolumeEntries } from "./volume-entries.ts";
+import type { VolumeEntries, VolumeEntry } from "./volume-entries.ts";
 
 export type Chunks = AsyncIterable<Buffer>;
 
@@ -53,7 +53,17 @@ export async function* scanArchive(chunks: Chunks, entries: VolumeEntries, onEnd
       damage ??= message;
     },
   });
-  parser.on("ignoredEntry", (entry) => entries.add(entry));
+  // The tar of macOS marks a sparse file only with pax attributes, which neither this parser nor BusyBox applies.
+  let attributes = "";
+  parser.on("meta", (text: string) => {
+    attributes += `${text}\n`;
+  });
+  parser.on("ignoredEntry", (entry: VolumeEntry) => {
+    const isSparse = /^\d+ GNU\.sparse\./m.test(attributes);
+    const path = /^\d+ GNU\.sparse\.name=(.+)/m.exec(attributes)?.[1] ?? entry.path;
+    entries.add(isSparse ? { path, type: "SparseFile", size: entry.size } : entry);
+    attributes = "";
+  });
   parser.on("eof", () => {
     hasEnded = true;
     onEnd?.();

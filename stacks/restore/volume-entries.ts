@@ -46,6 +46,8 @@ export class VolumeEntries {
   #check({ path, type, mode = 0o700, linkpath = "" }: VolumeEntry): string | undefined {
     const segments = this.#locate(path);
     if (segments === undefined) return `the path ${path} leaves the volume`;
+    if (type === "SparseFile")
+      return `${path} is stored as a sparse file; name the unpacked folder, or pack it without --sparse (on macOS, with --no-read-sparse)`;
     if (!supportedTypes.has(type)) return `${path} has the type ${type}, which cannot be restored`;
     if (segments.length === 0) return type === "Directory" ? undefined : `${path} would replace the volume`;
     if (this.#crossesLink(segments)) return `the path ${path} leads through a link`;

@@ -7,7 +7,7 @@ import { describe, expect, test } from "vitest";
 import { loadExperiment } from "../../../../schema/load.ts";
 import { readSavedNetwork } from "../../../../schema/saved/read-file.ts";
 import { packFolder } from "../../../../stacks/restore/folder-archive.ts";
-import { inLargeChunks } from "../../../../stacks/restore/tar-streams.ts";
+import { encodeHeader, inLargeChunks, paddingAfter } from "../../../../stacks/restore/tar-streams.ts";
 import { verifyInitialData } from "../../../../stacks/restore/verify.ts";
 import { experimentWith } from "../../../support/custom-startup.ts";
 import { archiveOf, savedFile } from "../../../support/saved-files.ts";
@@ -60,6 +60,21 @@ describe("an archive for volume.from", () => {
     [[], /has no files/],
   ])("is refused for its entries, case %#", async (entries, message) => {
     await expect(verifyArchive(archiveOf(...entries))).rejects.toThrow(message);
+  });
+
+  test.each([
+    ["1.0, which macOS writes", "22 GNU.sparse.major=1\n28 GNU.sparse.name=chain.db\n", "GNUSparseFile.0/chain.db"],
+    ["0.0", "26 GNU.sparse.numblocks=1\n", "chain.db"],
+  ])("is refused for a sparse file in the pax format %s", async (_, attributes, path) => {
+    const size = attributes.length;
+    const header = encodeHeader({ type: "ExtendedHeader", path: "PaxHeader/chain.db", size });
+    const archive = Buffer.concat([
+      header,
+      Buffer.from(attributes),
+      paddingAfter(size),
+      archiveOf({ path, size: 700 }),
+    ]);
+    await expect(verifyArchive(archive)).rejects.toThrow(/: chain.db is stored as a sparse file.*--no-read-sparse/);
   });
 
   test("is refused if it has another format", async () => {
