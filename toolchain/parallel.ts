@@ -1,4 +1,5 @@
 import { availableParallelism } from "node:os";
+import { availableMemory } from "./memory.ts";
 
 /** Starts a task. The task receives a signal that is aborted if another task fails. */
 export type StartTask = <Result>(work: (signal: AbortSignal) => Promise<Result>) => Promise<Result>;
@@ -38,6 +39,6 @@ export async function runTaskGroup<Result>(
 const compilerBytes = 2 * 1024 ** 3;
 
 /** Returns true if there is enough memory to run two kinds of compilers concurrently, each on all processors. */
-export function hasMemoryForTwoCompilers(memory: number = process.availableMemory()): boolean {
+export function hasMemoryForTwoCompilers(memory: number = availableMemory()): boolean {
   return memory >= 2 * availableParallelism() * compilerBytes;
 }
