@@ -1,3 +1,5 @@
+import { raiseInotifyLimit } from "../../schema/logs/inotify.ts";
+
 const driverOverloadFix = "Lower the rate, add workers (workload.workers), or use nodes with more free CPU.";
 
 /**
@@ -129,6 +131,7 @@ export const reasons = {
   "log-lines": {
     title: "Were the logs complete for the log objectives?",
     fewer: "Reduce the members' log output, or read the conductor's log; then run again.",
+    inotify: `Use fewer slots, or raise the inotify limit on the machines of the nodes: \`${raiseInotifyLimit}\`.`,
     simpler:
       "Write the pattern without look-arounds and back-references, so that it runs in linear time, or start it with ^.",
   },

@@ -1,4 +1,5 @@
 import { disambiguatePattern } from "../../schema/expressions/regex-dialects.ts";
+import { inotifyExhausted } from "../../schema/logs/inotify.ts";
 import { hiddenRestartsFix, hiddenRestartsRule } from "../../schema/logs/restart-loops.ts";
 import { systemOf } from "../../schema/systems/index.ts";
 import type { CompleteRun } from "../measured-run.ts";
@@ -17,13 +18,16 @@ export const logLinesCheck: ValidityCheck<CompleteRun> = ({ spec, objectives, co
   const problem = conductor.logs === undefined ? "they were not collected" : conductor.logs.problem;
   const fixes = reasons["log-lines"];
   const missing = `Some of the members' log lines may be missing: ${problem}.`;
+  // This cause affects every run on the machine, so it is reported even if nothing depends on the lines.
+  const lacksInotify = problem?.includes(inotifyExhausted) === true;
+  const fix = lacksInotify ? fixes.inotify : fixes.fewer;
   if (judged.length === 0) {
-    if (conductor.logs?.problem === undefined || spec.logs?.isBestEffort) return null;
-    found.warning(missing, fixes.fewer);
+    if (conductor.logs?.problem === undefined || (spec.logs?.isBestEffort && !lacksInotify)) return null;
+    found.warning(missing, fix);
   } else if (problem !== undefined) {
     // Missing lines cannot fix a count that already exceeds its maximum, but they could make a count reach its minimum.
     const failsAnyway = judged.some(({ max, lines }) => (lines?.count ?? 0) > max && lines?.problem === undefined);
-    found.add(failsAnyway ? "warning" : "failure", missing, fixes.fewer);
+    found.add(failsAnyway ? "warning" : "failure", missing, fix);
   }
   for (const { log, min, max, lines } of judged) {
     if (lines?.problem !== undefined)

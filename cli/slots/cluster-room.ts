@@ -4,15 +4,22 @@ import type { LoadedExperiment } from "../../schema/load.ts";
 import { tolerationsOf } from "../../schema/placement/declared-zones.ts";
 import { coreApi, kubeConfigOf, withClusterErrors } from "../../targets/kube-client.ts";
 import { freeCapacityOf } from "../../targets/preflight/free-capacity.ts";
-import { quantityToNumber, resourceRequirementsOf } from "../../targets/preflight/resource-requirements.ts";
+import {
+  containerCountOf,
+  quantityToNumber,
+  resourceRequirementsOf,
+} from "../../targets/preflight/resource-requirements.ts";
+import { inotifyLimit } from "../../toolchain/inotify.ts";
 import { peakGraph } from "../stages/check/preflight.ts";
 import { planFor } from "../stages/plan/plan.ts";
 import type { ChosenTarget } from "../stages/prepare/target.ts";
 import type { RunRequest } from "../stages/request.ts";
-import { fewest, type SlotCount, slotsByRequests } from "./slot-count.ts";
+import { fewest, type SlotCount, slotsByInotify, slotsByRequests } from "./slot-count.ts";
 
 export interface ClusterRoom {
   readonly byRequests: SlotCount;
+  /** The number of slots is infinite if the limit of the nodes is unknown. */
+  readonly byInotify: SlotCount;
   /** The cores that no other pod has requested. */
   readonly unrequestedCores: number;
   /** The cores of the machine, if all nodes run on this one. */
@@ -39,13 +46,17 @@ export async function readClusterRoom(
   // Each node of kind and minikube reports the whole machine as its own capacity.
   const machine = chosen.module.takesImages ? nodes[0]?.status?.allocatable : undefined;
   const memory = free.memory - (free.nodes - 1) * quantityToNumber(machine?.memory);
+  const instances = (machine && (await inotifyLimit())) ?? Number.POSITIVE_INFINITY;
   const counts: SlotCount[] = [];
+  let containers = 0;
   for (const network of networks) {
     const graph = await peakGraph(await planFor(chosen, network), (image) => image);
     counts.push(slotsByRequests(resourceRequirementsOf(graph), { ...free, memory }));
+    containers = Math.max(containers, containerCountOf(graph));
   }
   return {
     byRequests: fewest(counts),
+    byInotify: slotsByInotify(containers, free.nodes, instances),
     unrequestedCores: free.cpu,
     machineCores: machine && quantityToNumber(machine.cpu),
   };

@@ -1,4 +1,5 @@
-/** Computes how many networks fit on a cluster, by their requests and by their measured use of CPU. */
+/** Computes how many networks fit on a cluster, by their requests, their measured use of CPU, and inotify. */
+import { raiseInotifyLimit } from "../../schema/logs/inotify.ts";
 import { usedStorageClasses } from "../../targets/preflight/capacity-checks.ts";
 import type { FreeCapacity } from "../../targets/preflight/free-capacity.ts";
 import { type ResourceRequirements, sum } from "../../targets/preflight/resource-requirements.ts";
@@ -61,3 +62,19 @@ export const slotsByUsage = (used: number, free: number): SlotCount => ({
   slots: timesIn(plannedShare * free, used + overheadCores),
   reason: `a run used ${cores(used)} of the ${cores(free)} that are free`,
 });
+
+/**
+ * Estimates of the inotify instances in use. With cgroup v2, containerd takes one for each container. A second one
+ * stands for the container's followed log or its pod's sandbox.
+ */
+const inotifyInstances = { machine: 30, perNode: 20, perContainer: 2 };
+
+/** Returns how many networks leave the kubelet enough inotify instances to stream the logs, if all nodes share a limit. */
+export function slotsByInotify(containers: number, nodes: number, limit: number): SlotCount {
+  const { machine, perNode, perContainer } = inotifyInstances;
+  const needed = containers * perContainer;
+  return {
+    slots: timesIn(limit - machine - nodes * perNode, needed),
+    reason: `each network needs about ${needed} of this machine's ${limit} inotify instances; \`${raiseInotifyLimit}\` raises the limit`,
+  };
+}

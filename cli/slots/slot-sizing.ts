@@ -62,14 +62,16 @@ export async function runAndResize(
   const room = await readClusterRoom(chosen, [...networks.values()], request);
   if (parallel !== "auto") {
     const addsNodes = chosen.settings.options.autoscaling === "true";
-    resize({ ...room.byRequests, slots: addsNodes ? parallel : Math.min(parallel, room.byRequests.slots) });
+    const slots = addsNodes ? parallel : Math.min(parallel, room.byRequests.slots);
+    if (slots > room.byInotify.slots) console.warn(`log lines may be lost: ${room.byInotify.reason}`);
+    resize({ ...room.byRequests, slots });
     return await execute();
   }
   const ended = new AbortController();
   const api = coreApi(kubeConfigOf(request.target.connection));
   const usage = watchCpuUsage(api, namespaceOf(request.loaded.experiment.name), ended.signal).catch(apiErrorText);
   const outcome = await execute().finally(() => ended.abort());
-  resize(fewest([autoMaximum, room.byRequests, measuredCount(await usage, room, outcome)]));
+  resize(fewest([autoMaximum, room.byRequests, room.byInotify, measuredCount(await usage, room, outcome)]));
   return outcome;
 }
 

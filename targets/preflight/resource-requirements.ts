@@ -79,6 +79,20 @@ export function resourceRequirementsOf(graph: readonly GraphObject[]): ResourceR
   };
 }
 
+/** Returns the number of containers that keep running in all pods of a rendered graph. */
+export function containerCountOf(graph: readonly GraphObject[]): number {
+  const counts = graph.map(({ inputs }) => {
+    const spec = (inputs.spec ?? {}) as WorkloadSpec;
+    return podCountOf(String(inputs.kind), spec) * longRunningIn(spec.template?.spec ?? {}).length;
+  });
+  return sum(counts);
+}
+
+const longRunningIn = ({ containers = [], initContainers = [] }: PodSpec): Container[] => [
+  ...containers,
+  ...initContainers.filter((one) => one.restartPolicy === "Always"),
+];
+
 function podCountOf(kind: string, spec: WorkloadSpec): number {
   if (kind === "StatefulSet" || kind === "Deployment") return spec.replicas ?? 1;
   if (kind === "DaemonSet") return 1; // A DaemonSet runs on every node, so at least one pod must fit.
@@ -90,9 +104,8 @@ function podCountOf(kind: string, spec: WorkloadSpec): number {
  * the largest init container if that is greater.
  */
 export function requestsOf(spec: PodSpec): { readonly cpu: number; readonly memory: number } {
-  const init = spec.initContainers ?? [];
-  const longRunning = [...(spec.containers ?? []), ...init.filter((one) => one.restartPolicy === "Always")];
-  const runOnce = init.filter((one) => one.restartPolicy !== "Always");
+  const longRunning = longRunningIn(spec);
+  const runOnce = (spec.initContainers ?? []).filter((one) => one.restartPolicy !== "Always");
   const of = (resource: "cpu" | "memory") =>
     Math.max(
       sum(longRunning.map((one) => quantityToNumber(one.resources?.requests?.[resource]))),

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { log } from "../../../nodes/shared/log.ts";
 import { messageOf } from "../../../schema/errors.ts";
+import { inotifyExhausted } from "../../../schema/logs/inotify.ts";
 import type { LogLine } from "../../../schema/logs/log-format.ts";
 import type { PodRecord } from "../../../schema/network/member-pods.ts";
 import type { LoggedLine, LogRequest } from "../kubernetes-objects.ts";
@@ -61,6 +62,8 @@ export class ContainerLog {
    */
   #fileChanges = 0;
   #hasGap = false;
+  /** True if the kubelet refused to stream the log, so that it was only polled. */
+  #lackedInotify = false;
   #lineCount = 0;
   /** The size of the lines since the last long pause or restart. */
   #characters = 0;
@@ -102,13 +105,18 @@ export class ContainerLog {
     }
     if (this.#failure !== undefined && !isGone && this.#lineCount > 0) await this.#tail.readNow();
     this.#addMissedLines(undefined);
-    const name = `container ${this.#container} of ${this.#record.pod}`;
-    if (this.#failure !== undefined && hasStarted)
-      return `the log of ${name} could not be read to its end: ${this.#failure}`;
+    const problem = this.#findProblem(hasStarted, isGone);
+    if (problem === undefined) return undefined;
+    const cause = this.#lackedInotify ? `could not be streamed: ${inotifyExhausted}` : problem;
+    return `the log of container ${this.#container} of ${this.#record.pod} ${cause}`;
+  }
+
+  #findProblem(hasStarted: boolean, isGone: boolean): string | undefined {
+    if (this.#failure !== undefined && hasStarted) return `could not be read to its end: ${this.#failure}`;
     // The stream of a deleted pod ends with its container, and no later response can confirm that.
     if (this.#interruption === "broken" || (this.#interruption === "ended" && !isGone)) this.#noteFileChange();
     return this.#hasGap || this.#fileChanges > this.#restarts()
-      ? `the log of ${name} was rotated or replaced before it was read to its end`
+      ? "was rotated or replaced before it was read to its end"
       : undefined;
   }
 
@@ -147,6 +155,7 @@ export class ContainerLog {
       if (reason !== this.#failure)
         log("info", "a log cannot be read now", { pod, container: this.#container, reason });
       this.#failure = reason;
+      this.#lackedInotify ||= reason.includes(inotifyExhausted);
       this.#interruption = "broken";
       return false;
     }

@@ -39,6 +39,17 @@ test("a run with incomplete logs is invalid, unless the collected lines already 
   expect(failedChecks(await analyseWithLogs([], 0, null))).toEqual(["log-lines"]);
 });
 
+test("a lack of inotify instances gets its own advice, and a warning even if no objective needs the logs", async () => {
+  const problem = "the log of kv-0 could not be streamed: failed to create fsnotify watcher: too many open files";
+  const finding = { check: "log-lines", fix: expect.stringContaining("fs.inotify.max_user_instances") };
+  const { summary, completeRun, data } = await analyseWithLogs([], 0, { problem });
+  expect(summary.reasons).toMatchObject([finding]);
+  const logs = { containerLimitBytes: 1, limitBytes: 1, isBestEffort: true as const };
+  const unjudged = completeRun && { ...completeRun, objectives: [], spec: { ...completeRun.spec, logs } };
+  const warnings = runValidityChecks(data, unjudged).flatMap((outcome) => outcome.warnings);
+  expect(warnings).toContainEqual(expect.objectContaining(finding));
+});
+
 test("objectives match the text that `orrery logs` prints", async () => {
   const analysis = await analyseWithLogs(["\x1b[31mERR\x1b[0m root\tmismatch\r"], 0, {}, "^ERR root mismatch$");
   expect(analysis.summary.verdict).toBe("fail");

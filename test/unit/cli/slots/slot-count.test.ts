@@ -1,6 +1,15 @@
 import { expect, test } from "vitest";
 import { watchCpuUsage } from "../../../../cli/slots/cpu-usage.ts";
-import { autoMaximum, fewest, slotsByRequests, slotsByUsage } from "../../../../cli/slots/slot-count.ts";
+import {
+  autoMaximum,
+  fewest,
+  slotsByInotify,
+  slotsByRequests,
+  slotsByUsage,
+} from "../../../../cli/slots/slot-count.ts";
+import { loadExperiment } from "../../../../schema/load.ts";
+import { sampleGraph } from "../../../../stacks/sample.ts";
+import { containerCountOf } from "../../../../targets/preflight/resource-requirements.ts";
 
 const member = { workload: "StatefulSet member", cpu: 0.3, memory: 2 ** 30 };
 const agent = { workload: "DaemonSet fault-agent", cpu: 0.1, memory: 0 };
@@ -48,4 +57,12 @@ test("the usage of a run excludes its deployment and other namespaces", async ()
 
 test("a usage that cannot be read is not taken for zero", async () => {
   await expect(usageOf([0, new Error("forbidden")])).rejects.toThrow("forbidden");
+});
+
+test("Ubuntu's 128 inotify instances limit the slots of the CometBFT example, and 1,024 do not", async () => {
+  const { experiment } = await loadExperiment("examples/cometbft.yaml");
+  const containers = containerCountOf(await sampleGraph(experiment, { run: "a" }));
+  expect(slotsByInotify(containers, 1, 128)).toEqual({ slots: 3, reason: expect.stringContaining("sysctl") });
+  expect(slotsByInotify(containers, 3, 128).slots).toBe(1);
+  expect(fewest([autoMaximum, slotsByInotify(containers, 3, 1_024)])).toEqual(autoMaximum);
 });

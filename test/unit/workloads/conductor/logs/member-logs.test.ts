@@ -178,6 +178,12 @@ test.each<[string, Step[], string, Partial<MemberLogsDependencies>?]>([
     "replaced",
     restarted(2),
   ],
+  [
+    "the kubelet has no inotify instance for a stream, and a later request fails for another reason",
+    [{ log: `${one}failed to create fsnotify watcher: too many open files` }, {}, { uid: "replaced" }],
+    "too many open files",
+    {},
+  ],
 ])("reports that lines may be missing if %s", async (_, steps, problem, settings) => {
   expect((await collect(steps, settings)).problem).toContain(problem);
 });
