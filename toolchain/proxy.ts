@@ -37,9 +37,13 @@ function withLocalHosts(hosts = ""): string {
 }
 
 /**
- * Disables the global proxy that NODE_USE_ENV_PROXY enables, because this process sends its requests to clusters.
+ * Disables the global proxy that NODE_USE_ENV_PROXY enables, because this process sends its requests to clusters. Also
+ * exempts this machine from gRPC's proxy, because the Pulumi program runs in this process and connects to the engine.
  * Downloads configure the proxy explicitly.
  */
 export function disableGlobalProxy({ NODE_USE_ENV_PROXY, ...proxies }: NodeJS.ProcessEnv = process.env): void {
   if (NODE_USE_ENV_PROXY === "1") http.setGlobalProxyFromEnv?.({ ...proxies, NO_PROXY: "*", no_proxy: "*" });
+  if (proxies.grpc_proxy || proxies.https_proxy || proxies.http_proxy) {
+    process.env.no_grpc_proxy = withLocalHosts(proxies.no_grpc_proxy || proxies.no_proxy);
+  }
 }

@@ -31,11 +31,12 @@ test.each(exceptions)(
       ...Object.fromEntries(variables.map((name) => [name, proxy.url])),
       ...userExceptions,
     };
-    const connect = async (env: NodeJS.ProcessEnv) =>
-      (await execute(process.execPath, ["-e", connectScript, grpc], { env })).code;
+    const connect = async (env: NodeJS.ProcessEnv, preamble = "") =>
+      (await execute(process.execPath, ["-e", preamble + connectScript, grpc], { env })).code;
     expect(await connect(userEnv)).toBe(1); // Without noProxyEnv, the proxy blocks the connection.
     proxy.requests.length = 0;
     expect(await connect({ ...userEnv, ...noProxyEnv(userEnv) })).toBe(0);
+    expect(await connect(userEnv, 'require("./toolchain/proxy.ts").disableGlobalProxy();')).toBe(0);
     expect(proxy.requests).toEqual([]);
   },
 );
