@@ -7,6 +7,7 @@ import { loadCheck } from "../schema/study/load.ts";
 import { isStudy } from "../schema/study/study.ts";
 import { systemOf } from "../schema/systems/index.ts";
 import { sourceRoot } from "../toolchain/source-root.ts";
+import { allowGit } from "./git-dependency.ts";
 
 const template = (name: string) => readFile(join(sourceRoot, "ci", name), "utf8");
 
@@ -78,7 +79,7 @@ export async function runnerProblems(project: string): Promise<string[]> {
   const problems: string[] = [];
   if (!/"orrery"\s*:\s*"(?!file:\.\.|file:\/)/.test(manifest)) {
     problems.push(
-      "package.json does not install Orrery from a source that a runner can reach; run `npm install github:OWNER/orrery`",
+      `package.json does not install Orrery from a source that a runner can reach; add the line ${allowGit} to .npmrc, and run \`npm install github:OWNER/orrery\``,
     );
   }
   if (!existsSync(join(project, "package-lock.json")))

@@ -3,6 +3,7 @@ import { appendFile, mkdir, readFile, writeFile } from "node:fs/promises";
 import { dirname, join, relative, resolve } from "node:path";
 import { Command, Help } from "commander";
 import { z } from "zod";
+import { allowGit, lacksGitSetting } from "../../ci/git-dependency.ts";
 import { getsReportCard, runnerProblems, workflowFiles } from "../../ci/workflow-files.ts";
 import { fileInputError, InputError } from "../../schema/errors.ts";
 import { isStudy } from "../../schema/study/study.ts";
@@ -70,7 +71,11 @@ export const command = new Command()
       await writeFile(file, text);
     }
     const written = [...files.keys()].map((file) => relative(process.cwd(), file));
-    if (await updateGitignore(join(project, ".gitignore"))) written.push(".gitignore");
+    if (await addLines(join(project, ".gitignore"), gitignoreEntries)) written.push(".gitignore");
+    if (await lacksGitSetting(project)) {
+      await addLines(join(project, ".npmrc"), [allowGit]);
+      written.push(".npmrc");
+    }
     if (options.workflow === true) {
       for (const file of chains) console.info(`orrery.yml publishes the report card of ${file}`);
       console.info(`orrery.yml runs ${tested.join(", ")}`);
@@ -122,13 +127,13 @@ async function orreryDependencySpecifier(project: string): Promise<string> {
 }
 
 /**
- * Adds the entries for generated files to a .gitignore.
+ * Appends the lines that a file lacks.
  *
- * @returns false if all entries were already present
+ * @returns false if all lines were already present
  */
-async function updateGitignore(file: string): Promise<boolean> {
+async function addLines(file: string, lines: readonly string[]): Promise<boolean> {
   const text = existsSync(file) ? await readFile(file, "utf8") : "";
-  const missing = gitignoreEntries.filter((line) => !text.split(/\r?\n/).includes(line));
+  const missing = lines.filter((line) => !text.split(/\r?\n/).includes(line));
   const start = text === "" || text.endsWith("\n") ? "" : "\n";
   if (missing.length > 0) await appendFile(file, `${start}${missing.join("\n")}\n`);
   return missing.length > 0;

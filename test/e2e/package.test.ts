@@ -54,7 +54,8 @@ describe.skipIf(!cluster.available)("Orrery installed in a user's project", () =
     await install("node", `${node}@22`);
     env.PATH = [join(folder, "node/node_modules", node, "bin"), process.env.PATH].join(delimiter);
     const { stdout } = await execute("npm", ["pack", "--json", "--pack-destination", folder], { env });
-    const [packed] = z.array(z.object({ filename: z.string() })).parse(JSON.parse(stdout));
+    // npm 12 prints an object by package name, and older versions print an array.
+    const [packed] = z.array(z.object({ filename: z.string() })).parse(Object.values(JSON.parse(stdout)));
     archive = join(folder, packed?.filename ?? "");
   });
 
@@ -69,6 +70,7 @@ describe.skipIf(!cluster.available)("Orrery installed in a user's project", () =
 
   describeExtended("other ways to install and use the package", () => {
     test("an installation from Git runs an experiment that passes", async () => {
+      await writeFile(join(folder, "git/.npmrc"), "allow-git=root\n");
       await install("git", `git+file://${resolve(".")}`);
       await runFirst("git", `git-${process.pid}`);
     });

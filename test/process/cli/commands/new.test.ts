@@ -144,3 +144,15 @@ test.each(["../examples/kv", "chain"])("`orrery new %s` fails and lists the avai
   expect([code, await readdir(cwd)]).toEqual([3, []]);
   expect(stderr).toContain("cometbft, cometbft-sentries, cosmos,");
 });
+
+test.each([
+  ["github:example/orrery", "fund=false", "fund=false\nallow-git=root\n"],
+  ["git+ssh://git@example.org/orrery.git", "", "allow-git=root\n"],
+  ["github:example/orrery", "allow-git = none\n", "allow-git = none\n"],
+  ["file:vendor/orrery.tgz", "", ""],
+])("with Orrery from %s, `orrery new` turns the .npmrc %j into %j", async (orrery, before, after) => {
+  await writeFile(join(cwd, "package.json"), JSON.stringify({ dependencies: { orrery } }));
+  await writeFile(join(cwd, ".npmrc"), before);
+  expect(await orreryNew()).toMatchObject({ code: 0 });
+  expect(await readFile(join(cwd, ".npmrc"), "utf8")).toBe(after);
+});
