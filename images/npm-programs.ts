@@ -94,7 +94,8 @@ export async function buildNpmPrograms(
 /** Returns the flags that exclude versions newer than a package, or none if the registry does not record dates. */
 async function releaseDateFlags(written: string, step: NpmStep): Promise<string[]> {
   const output = await runNpm(["view", written, "time", "--json"], step);
-  const times = timesSchema.parse(JSON.parse(output.trim() || "{}"));
+  const [answer = {}] = [JSON.parse(output.trim() || "{}")].flat(); // npm 12 wraps the answer in an array.
+  const times = timesSchema.parse(answer);
   const publishedMs = Date.parse(String(times[splitNpmPackage(written).version]));
   return Number.isNaN(publishedMs) ? [] : [`--before=${new Date(publishedMs + releaseMarginMs).toISOString()}`];
 }

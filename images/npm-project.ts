@@ -46,7 +46,7 @@ async function installFingerprint(part: NpmProject, cpu: string = process.arch):
  * @throws EnvironmentError if npm cannot fetch the packages or a native addon cannot be built
  */
 export async function copyNpmProject(part: NpmProject, to: string, work: ImageBuildContext): Promise<void> {
-  const modules = join(await ensureInstalled(part, work), "node_modules");
+  const modules = join(await installNpmProject(part, work), "node_modules");
   const skipped = new Set((part.except ?? []).map((path) => join(modules, path)));
   await cp(modules, to, {
     recursive: true,
@@ -66,7 +66,10 @@ export function isExcludedFromImage(path: string, rebuilt: readonly string[] = [
 }
 
 /** Installs the project into the cache if needed, and returns its folder. */
-async function ensureInstalled(part: NpmProject, { home, signal, architecture }: ImageBuildContext): Promise<string> {
+export async function installNpmProject(
+  part: NpmProject,
+  { home, signal, architecture }: ImageBuildContext,
+): Promise<string> {
   const cpu = nodeArchitecture(architecture ?? hostArchitecture());
   const id = (await installFingerprint(part, cpu)).slice(0, 12);
   const name = part.project.replaceAll("/", "-");
@@ -104,7 +107,9 @@ async function install(part: NpmProject, cwd: string, cpu: string, signal: Abort
     const what = `The native part of ${name} (${part.project}) can be neither downloaded nor compiled`;
     const fix =
       "Install a C++ compiler, make and Python 3 (Debian: build-essential, python3), or use published images.";
-    await runNpm(["rebuild", name, "--foreground-scripts"], { cwd, signal, what, fix });
+    // npm 12 skips install scripts unless they are allowed. A rebuild runs only those of the named package.
+    const env = { ...process.env, npm_config_dangerously_allow_all_scripts: "true" };
+    await runNpm(["rebuild", name, "--foreground-scripts"], { cwd, env, signal, what, fix });
   }
 }
 
@@ -119,6 +124,7 @@ export const downloadFlags = (cpu: string): string[] => [
 /** The folder that npm runs in, and the problem and the fix to report if it fails. */
 export interface NpmStep {
   readonly cwd: string;
+  readonly env?: NodeJS.ProcessEnv;
   readonly signal: AbortSignal | undefined;
   readonly what: string;
   readonly fix: string;
@@ -129,10 +135,10 @@ export interface NpmStep {
  *
  * @throws EnvironmentError if npm fails
  */
-export async function runNpm(args: readonly string[], { cwd, signal, what, fix }: NpmStep): Promise<string> {
+export async function runNpm(args: readonly string[], { what, fix, ...options }: NpmStep): Promise<string> {
   const quiet = ["--no-audit", "--no-fund", "--no-update-notifier"];
-  return await run("npm", [...args, ...quiet], { cwd, signal }).catch((error: Error) => {
-    signal?.throwIfAborted();
+  return await run("npm", [...args, ...quiet], options).catch((error: Error) => {
+    options.signal?.throwIfAborted();
     throw new EnvironmentError(`${what}: ${error.message}`, fix, { cause: error });
   });
 }
