@@ -171,9 +171,16 @@ export async function contentTag(name: ImageName, architecture = hostArchitectur
   return await tag;
 }
 
+/**
+ * Up to release ee24e59, these parts kept the modes that the umask gave them, so a cached image could be unreadable.
+ * Images without them keep their tags, and are not built again.
+ */
+const partsWithHostModes = new Set(["files", "npm", "npm-project", "conda"]);
+
 async function computeTag(name: ImageName, architecture: Architecture): Promise<string> {
   const spec = recipeOf(name);
   const hash = hashFor(architecture);
+  if (spec.parts.some(({ kind }) => partsWithHostModes.has(kind))) hash.update("readable");
   if (spec.base !== undefined) hash.update(await contentTag(spec.base, architecture));
   hash.update(await buildFileOf(name, architecture)).update(await lastStageOf(name));
   for (const part of spec.parts) hash.update(`\0${part.to}\0${await partFingerprint(part)}`);

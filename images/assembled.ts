@@ -13,6 +13,9 @@ import { npmBuildScript, withNode } from "./npm-programs.ts";
 /** The script that builds a Go program, relative to the project. */
 export const goInstallScript = "images/go-install.sh";
 
+/** The folder of a build context that has the files of `image.files`. */
+export const userFilesFolder = "local";
+
 /** Scripts refer to these programs by absolute path in the `#!` line, so having them on the PATH is not enough. */
 const interpreters = ["bin/sh", "usr/bin/env"];
 
@@ -39,7 +42,7 @@ export function assembledRecipe(assembly: Assembly) {
   const [go, ...modules] = [assembly.go ?? []].flat();
   const packages = packagesOf(assembly);
   const root = "root-of-image";
-  const local = Object.entries(files).map(([path, from], index) => ({ path, from, to: `local/${index}` }));
+  const local = Object.entries(files).map(([path, from], index) => ({ path, from, to: `${userFilesFolder}/${index}` }));
   const goArguments = [go, `/${root}/usr/local/bin`, ...(cgo ? ["cgo"] : []), ...modules];
   const compile = `COPY ${goInstallScript} /\nRUN sh /go-install.sh ${goArguments.join(" ")}`;
   return {

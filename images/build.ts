@@ -21,6 +21,7 @@ import { lastStageOf } from "./build-file.ts";
 import { runBuildah } from "./buildah.ts";
 import { cargoBuild, requireRust } from "./cargo.ts";
 import { buildDockerfile } from "./dockerfile.ts";
+import { makeContextReadable } from "./file-modes.ts";
 import { addPartToContext, type PartContext } from "./parts.ts";
 import { type ImageName, recipeOf } from "./table.ts";
 
@@ -133,6 +134,7 @@ async function buildIntoStorage(image: BuiltImage, context: BuildContext): Promi
     for (const part of spec.parts) await addPartToContext(part, folder, context);
     const file = join(folder, "Containerfile");
     await writeFile(file, await lastStageOf(image.name));
+    await makeContextReadable(folder);
     // A fixed timestamp makes the layers reproducible. The OCI format is used because the Docker format records the
     // builder.
     const fixed = ["--timestamp", "0", "--pull-never", "--quiet", "--format", "oci"];

@@ -7,6 +7,7 @@ import { hostArchitecture } from "../toolchain/architecture.ts";
 import type { ImageBuildContext } from "./archive.ts";
 import { contentTag } from "./archives.ts";
 import { buildFileOf } from "./build-file.ts";
+import { makeContextReadable } from "./file-modes.ts";
 import { findDockerfile } from "./folder.ts";
 import { addPartSourcesToContext } from "./parts.ts";
 import { type ImageName, images, recipeOf } from "./table.ts";
@@ -72,6 +73,7 @@ export async function writeContext(name: ImageName, folder: string, work: ImageB
   const all = [...(base === undefined ? [] : images[base].parts), ...parts];
   if (!buildFile.includes("COPY ")) return; // The upstream image is used unchanged.
   for (const part of all) await addPartSourcesToContext(part, folder, work);
+  await makeContextReadable(folder);
 }
 
 /** Copies a user's folder, with its Dockerfile as the Containerfile. */
