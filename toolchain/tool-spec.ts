@@ -45,6 +45,8 @@ export interface CondaPackages {
   readonly version: string;
   /** The SHA-256 of each package, keyed by `<name>-<version>-<build>` as in the package's file name. */
   readonly packages: Readonly<Record<string, string>>;
+  /** The file names of the programs that have another name in the packages. */
+  readonly names?: Readonly<Record<string, string>>;
 }
 
 /** The settings of one `go build` command. */

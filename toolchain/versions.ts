@@ -22,6 +22,7 @@ const jaegerModuleVersion = "1.76.0";
 const jaegerVersion = "2.13.0";
 const kuboVersion = "0.39.0";
 const traefikVersion = "3.7.13";
+const actionlintVersion = "1.7.12";
 const kindVersion = "0.30.0";
 const minikubeVersion = "1.38.1";
 /** The GoQuorum release number. The Go module in `nodes/quorum` pins the commit of that release. */
@@ -226,6 +227,24 @@ export const tools = {
       },
     },
   },
+  /** actionlint is used only by tests. */
+  actionlint: {
+    version: actionlintVersion,
+    programs: ["actionlint"],
+    release: [
+      gitHubReleaseFile(
+        "rhysd/actionlint",
+        actionlintVersion,
+        `actionlint_${actionlintVersion}_{os}_{amd64}.tar.gz`,
+        { actionlint: "actionlint" },
+        `actionlint_${actionlintVersion}_checksums.txt`,
+      ),
+    ],
+    condaForge: {
+      version: actionlintVersion,
+      packages: { "actionlint-1.7.12-h8bc977c_0": "1fff5ee0d83045ef90104ca83f52b4c44feb4ab2036fc7903fe9733f50721209" },
+    },
+  },
   coredns: {
     version: corednsVersion,
     programs: ["coredns"],
@@ -310,6 +329,11 @@ export const tools = {
     release: [
       gitHubReleaseFile("ipfs/kubo", kuboVersion, `kubo_v${kuboVersion}_{os}-{amd64}.tar.gz`, { kubo: "kubo/ipfs" }),
     ],
+    condaForge: {
+      version: "0.40.1", // This version has the same repository format.
+      packages: { "kubo-0.40.1-hfc2019e_0": "ca5111872d9d685248abaab677b868004290026e73861ce2e4916f8d8af20312" },
+      names: { kubo: "ipfs" },
+    },
     build: [{ module: "toolchain/kubo", package: "github.com/ipfs/kubo/cmd/ipfs", output: "kubo" }],
   },
   traefik: {

@@ -38,7 +38,7 @@ export async function installFromConda(
   spec: ToolSpec,
   folder: string,
 ): Promise<Manifest> {
-  const { version = "", packages = {} } = spec.condaForge ?? {};
+  const { version = "", packages = {}, names = {} } = spec.condaForge ?? {};
   const client = await condaClient(platform, environment);
   if (client === undefined) {
     throw new ReleaseUnavailable(offlineReason() ?? `it needs Linux on x64, and one of ${clients.join(", ")} on PATH`);
@@ -65,7 +65,9 @@ export async function installFromConda(
       const archive = join(archives, files.find((file) => basename(file) === `${id}.conda`) ?? `${id}.conda`);
       await requireDigest(archive, sha256);
       const programs = join(archive.slice(0, -".conda".length), "bin");
-      for (const program of spec.programs) await ifMissing(rename(join(programs, program), join(bin, program)), false);
+      for (const program of spec.programs) {
+        await ifMissing(rename(join(programs, names[program] ?? program), join(bin, program)), false);
+      }
     }
   });
   await rm(work, { recursive: true });
