@@ -1,9 +1,10 @@
 import { readFile } from "node:fs/promises";
 import { resolve } from "node:path";
 import { hostArchitecture } from "../toolchain/architecture.ts";
+import { compilerImages } from "../toolchain/compilers.ts";
 import { sourceRoot } from "../toolchain/source-root.ts";
 import { runsOn } from "./image-architectures.ts";
-import { compilerImages, type ImageName, recipeOf } from "./table.ts";
+import { type ImageName, recipeOf } from "./table.ts";
 
 /**
  * Returns a self-contained Containerfile for Docker: the stages of the base image, followed by the image's own stages.

@@ -291,13 +291,6 @@ export const images = {
   },
 } as const satisfies Record<string, ImageSpec>;
 
-/** The images that Docker uses for compiler stages, by the name of their build argument. */
-export const compilerImages = {
-  GO: "docker.io/library/golang:1.26.9-bookworm@sha256:d9c68c2c51161e12fd77e4c6320687c9cd86e1af1e3ad6e6cd63ff970641453c",
-  NODE: "docker.io/library/node:24.21.0-bookworm-slim@sha256:d6aa754f16b3197301076f047b5def2f02ea1dbbc2ca920407d46d7ec7f87b20",
-  RUST: "docker.io/library/rust:1.90-bookworm@sha256:3914072ca0c3b8aad871db9169a651ccfce30cf58303e5d6f2db16d1d8a7e58f",
-} as const;
-
 /** Images that must be pulled, because their programs are not available from any package registry. */
 export const pulledImages: Readonly<Record<string, string>> = {
   // The commit of version 0.0.143.

@@ -1,7 +1,7 @@
 import type { TargetSettings } from "../targets/module.ts";
 import { runCheck } from "../targets/run-check.ts";
 import { dockerEngine, hasImage } from "../toolchain/docker-engine.ts";
-import { advisoryCheck, type Check, doctor, inotifyCheck } from "../toolchain/doctor.ts";
+import { advisoryCheck, type Check, doctor, inotifyChecks } from "../toolchain/doctor.ts";
 import { OrreryHome } from "../toolchain/home.ts";
 import { kindState } from "./cluster.ts";
 import { kindOptionsOf } from "./options.ts";
@@ -10,10 +10,9 @@ const gib = 1024 ** 3;
 
 /** Checks that this machine can run a kind cluster. Changes nothing. */
 export async function kindPreflight(settings: TargetSettings): Promise<readonly Check[]> {
-  const { cluster, nodes, "node-image": image } = kindOptionsOf(settings);
+  const { cluster, "node-image": image } = kindOptionsOf(settings);
   const checks = await doctor(OrreryHome.fromEnvironment(), { target: "context", byDocker: true, tools: ["kind"] });
-  // The default inotify limits are often too low for several nodes.
-  if (process.platform === "linux" && nodes > 1) checks.push(await inotifyCheck());
+  checks.push(...(await inotifyChecks()));
   const docker = await runCheck("docker", "a running Docker Engine", async () => (await dockerEngine()).version);
   if (docker.status === "fail") return [...checks, docker];
   return [

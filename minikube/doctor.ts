@@ -2,7 +2,7 @@ import { EnvironmentError } from "../schema/errors.ts";
 import type { TargetSettings } from "../targets/module.ts";
 import { runCheck } from "../targets/run-check.ts";
 import { dockerEngine } from "../toolchain/docker-engine.ts";
-import { type Check, doctor } from "../toolchain/doctor.ts";
+import { type Check, doctor, inotifyChecks } from "../toolchain/doctor.ts";
 import { OrreryHome } from "../toolchain/home.ts";
 import * as minikube from "./cli.ts";
 import { findMinikube } from "./executable.ts";
@@ -15,6 +15,7 @@ export async function minikubePreflight(settings: TargetSettings): Promise<reado
   const isInstalled = (await findMinikube()) !== undefined;
   return [
     ...machine,
+    ...(await inotifyChecks()),
     await runCheck("minikube", "v1.32 or later", async () =>
       isInstalled ? await minikube.version() : "not installed yet: official release",
     ),

@@ -1,11 +1,14 @@
 import { readFile } from "node:fs/promises";
 import { availableParallelism, totalmem } from "node:os";
+import { raiseInotifyLimit } from "../schema/logs/inotify.ts";
+import { compilerVersions, oldestGo } from "./compilers.ts";
 import { exec } from "./exec.ts";
 import { findProgram, type ProgramSearchResult } from "./find-program.ts";
 import { freeBytes, minimumFreeBytes, type OrreryHome } from "./home.ts";
+import { inotifyLimit } from "./inotify.ts";
 import { hasApt } from "./install/apt.ts";
 import { condaClient } from "./install/conda.ts";
-import { goProbe, oldestGo } from "./install/go-build.ts";
+import { goProbe } from "./install/go-build.ts";
 import { installHint, withoutAptFix } from "./install/packages.ts";
 import { installedKubernetesPlugin } from "./installed-plugin.ts";
 import { rustUser } from "./rust-user.ts";
@@ -92,7 +95,7 @@ async function kernelChecks(): Promise<Check[]> {
     check("user", isRoot, user, "root", `Run it with sudo. ${existingContextFix}`),
     ...(isRoot ? await namespaceChecks() : []),
     await overlayCheck(),
-    await inotifyCheck(),
+    ...(await inotifyChecks()),
     await cgroupCheck(),
   ];
 }
@@ -136,14 +139,12 @@ async function overlayCheck(): Promise<Check> {
   return advisoryCheck("overlay", has, has ? "supported" : "not loaded", "overlay file system", fix);
 }
 
-/**
- * Checks the inotify instance limit. With cgroup v2, containerd uses one instance per container, and all of root's
- * processes share the limit.
- */
-export async function inotifyCheck(): Promise<Check> {
-  const maxInstances = Number(await readFile("/proc/sys/fs/inotify/max_user_instances", "utf8"));
-  const fix = "Large networks need more: sysctl -w fs.inotify.max_user_instances=1024";
-  return advisoryCheck("inotify", maxInstances >= 512, `${maxInstances} instances`, "512 instances", fix);
+/** Checks the inotify instance limit, on a system that has one. */
+export async function inotifyChecks(): Promise<Check[]> {
+  const limit = await inotifyLimit();
+  if (limit === undefined) return [];
+  const fix = `Large networks and parallel slots need more: ${raiseInotifyLimit}`;
+  return [advisoryCheck("inotify", limit >= 512, `${limit} instances`, "512 instances", fix)];
 }
 
 async function cgroupCheck(): Promise<Check> {
@@ -163,9 +164,6 @@ async function cgroups(): Promise<{ version: 1 | 2; controllers: string[] }> {
   return { version: 1, controllers: lines.flatMap((line) => line.slice(line.lastIndexOf(" ") + 1).split(",")) };
 }
 
-/** The `rust-version` of the crates in nodes/. */
-const rustVersion = "1.90";
-
 async function compilerChecks(
   go: ProgramSearchResult,
   environment: NodeJS.ProcessEnv,
@@ -178,6 +176,7 @@ async function compilerChecks(
   const goCheck = compiler("go", go, `${oldestGo} or later, to build tools that have no binary release`, installGoFix);
   if (!local) return [goCheck];
   const { env, ...user } = await rustUser(environment);
+  const rustVersion = compilerVersions.rust;
   const cargoProbe = { command: ["cargo", "--version"], pattern: /cargo (\d+\.\d+\.\d+)/, min: rustVersion } as const;
   const cargo = await findProgram(cargoProbe, env, user);
   const cc = await findProgram({ command: ["cc", "--version"], pattern: /(\d+\.\d+(?:\.\d+)?)/ }, environment);

@@ -21,7 +21,7 @@ jobs:
     runs-on: ${{ matrix.runner }}
     container:
       # Images are made of packages of Debian 12; what is compiled for them must fit its C library.
-      image: rust:1.90-bookworm@sha256:3914072ca0c3b8aad871db9169a651ccfce30cf58303e5d6f2db16d1d8a7e58f
+      image: rust:1.95-bookworm@sha256:6258907abe69656e41cd992e0b705cdcfabcbbe3db374f92ed2d47121282d4a1
       options: --privileged # buildah mounts
     timeout-minutes: 90
     permissions:

@@ -1,7 +1,8 @@
 import { cp, mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { nodePackage } from "../../images/parts.ts";
-import { compilerImages, images } from "../../images/table.ts";
+import { images } from "../../images/table.ts";
+import { compilerImages } from "../../toolchain/compilers.ts";
 import { run } from "../../toolchain/exec.ts";
 import { unpackPackages } from "../../toolchain/install/packages.ts";
 import { type BuildContext, createRoot, importRoot } from "./root-image.ts";

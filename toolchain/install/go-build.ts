@@ -4,21 +4,18 @@ import { availableParallelism, homedir } from "node:os";
 import { join } from "node:path";
 import { EnvironmentError } from "../../schema/errors.ts";
 import { createToolFolder, type Manifest } from "../cache.ts";
+import { oldestGo } from "../compilers.ts";
 import { type ExecOptions, exec, run, tail } from "../exec.ts";
 import { ifMissing } from "../files.ts";
 import { findProgram } from "../find-program.ts";
 import type { OrreryHome } from "../home.ts";
 import { minimumFreeBytes, requireDiskSpace } from "../home.ts";
 import { withLock } from "../lock.ts";
+import { availableMemory } from "../memory.ts";
 import { runTask } from "../progress.ts";
 import { type GoBuild, linkerFlags, type ToolContext, type ToolSpec, type VersionProbe } from "../tool-spec.ts";
 import { type CompileTracker, compileTrackerFromList, stalePackagesFormat } from "./compile-progress.ts";
 import { applySubstitutes } from "./go-substitutes.ts";
-
-/**
- * The oldest supported Go version. From this version on, the go command downloads the toolchain that a module requires.
- */
-export const oldestGo = "1.21";
 
 /** A program from the Go module proxy. */
 export interface GoProgram {
@@ -168,7 +165,7 @@ export function goEnvironment(home: OrreryHome, environment: NodeJS.ProcessEnv):
  * memory limit.
  */
 function garbageCollectorSettings(environment: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
-  const share = process.availableMemory() / 2 / availableParallelism();
+  const share = availableMemory() / 2 / availableParallelism();
   if (environment.GOGC || environment.GOMEMLIMIT || share < 1024 ** 3) return {};
   return { GOGC: "off", GOMEMLIMIT: `${Math.floor(share)}` };
 }

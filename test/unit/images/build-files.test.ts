@@ -4,9 +4,10 @@ import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { baseImagesIn, buildFileOf, lastStageOf } from "../../../images/build-file.ts";
 import { writeContext } from "../../../images/contexts.ts";
-import { compilerImages, type ImageName, images, recipeOf, upstreamImage } from "../../../images/table.ts";
+import { type ImageName, images, recipeOf, upstreamImage } from "../../../images/table.ts";
 import { assembledImage } from "../../../schema/images/assembled-image.ts";
 import { packagesImage } from "../../../schema/images/packages-image.ts";
+import { compilerImages } from "../../../toolchain/compilers.ts";
 import { OrreryHome } from "../../../toolchain/home.ts";
 
 const names = [

@@ -5,7 +5,8 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { imageReferences } from "../../../images/archives.ts";
 import { packageNames, packagesImportedBy } from "../../../images/npm-packages.ts";
 import { hashTree } from "../../../images/parts.ts";
-import { compilerImages, type ImageSpec, images, pulledImages } from "../../../images/table.ts";
+import { type ImageSpec, images, pulledImages } from "../../../images/table.ts";
+import { compilerImages } from "../../../toolchain/compilers.ts";
 import { temporaryHome } from "../../support/toolchain.ts";
 
 const root = join(import.meta.dirname, "../../..");
@@ -76,7 +77,9 @@ test("the build file, base image and source files of every image exist", async (
 test("no pulled image uses the latest tag, and Renovate's pattern matches every pulled image", async () => {
   const { customManagers } = JSON.parse(await readFile(join(root, ".github/renovate.json"), "utf8"));
   const pattern = new RegExp(customManagers[0].matchStrings[0], "g");
-  const found = [...(await readFile(join(root, "images/table.ts"), "utf8")).matchAll(pattern)];
+  const files: string[] = customManagers[0].managerFilePatterns;
+  const texts = await Promise.all(files.map((file) => readFile(join(root, file), "utf8")));
+  const found = [...texts.join("\n").matchAll(pattern)];
   const upstream = Object.values<ImageSpec>(images).map((spec) => spec.upstream ?? "");
   const pulled = [...upstream, ...Object.values({ ...pulledImages, ...compilerImages })].filter((reference) =>
     /^[\w-]+\.[\w.]+\//.test(reference),
