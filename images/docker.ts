@@ -1,8 +1,9 @@
-import { mkdtemp, rm } from "node:fs/promises";
+import { createReadStream } from "node:fs";
+import { mkdtemp, readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { EnvironmentError } from "../schema/errors.ts";
-import { docker, ensureImage, lastLine } from "../toolchain/docker-engine.ts";
+import { docker, dockerSave, ensureImage, lastLine } from "../toolchain/docker-engine.ts";
 import type { OrreryHome } from "../toolchain/home.ts";
 import { runTask, silentProgress, type WorkOptions } from "../toolchain/progress.ts";
 import type { ImageBuildContext } from "./archive.ts";
@@ -52,17 +53,17 @@ export async function pushWithDocker(
   { progress = silentProgress, signal }: WorkOptions,
 ): Promise<PushedImage[]> {
   const pushed: PushedImage[] = [];
-  const command = async (...args: string[]): Promise<string> => {
-    const result = await docker(args, { signal });
+  const command = async (args: readonly string[], input?: AsyncIterable<Buffer>): Promise<string> => {
+    const result = await docker(args, { signal, input });
     if (result.code !== 0) throw registryError(registry, new Error(lastLine(result)));
     return result.stdout;
   };
   for (const image of images) {
     const tagged = taggedReferenceIn(registry, image);
     const push = async () => {
-      await command("load", "--input", image.archive);
-      await command("tag", image.reference, tagged);
-      const [, digest] = /digest: (sha256:[0-9a-f]{64})/.exec(await command("push", tagged)) ?? [];
+      await command(["load"], createReadStream(image.archive));
+      await command(["tag", image.reference, tagged]);
+      const [, digest] = /digest: (sha256:[0-9a-f]{64})/.exec(await command(["push", tagged])) ?? [];
       if (digest === undefined) throw new Error(`docker push of ${tagged} reported no digest`);
       return `${registry.prefix}/${image.name}@${digest}`;
     };
@@ -89,12 +90,14 @@ async function build(image: BuiltImage, archive: string, work: ImageBuildContext
     const hasBuildx = (await docker(["buildx", "version"], { signal })).code === 0;
     const command = hasBuildx ? ["buildx", "build", "--load", "--progress", "plain"] : ["build"];
     if (architecture !== undefined) command.push("--platform", `linux/${architecture}`);
-    const file = context === undefined ? join(folder, "Containerfile") : buildFile;
-    const built = await docker([...command, "--tag", reference, "--file", file, context ?? folder], { signal, onLine });
+    const file = context === undefined ? "Containerfile" : buildFile;
+    const input = context === undefined ? packContext(folder) : undefined;
+    command.push("--tag", reference, "--file", file, context ?? "-");
+    const built = await docker(command, { signal, onLine, input });
     const output = `${built.stdout}\n${built.stderr}`;
     if (built.code !== 0)
       throw context === undefined ? dockerBuildError(name, output) : dockerfileFailure(file, output);
-    const saved = await docker(["save", "--output", archive, reference], { signal });
+    const saved = await dockerSave([reference], archive, { signal });
     if (saved.code !== 0) throw dockerBuildError(name, lastLine(saved));
     await docker(["rmi", "--no-prune", reference], { signal }); // The layers stay in Docker's build cache.
   } finally {
@@ -102,10 +105,22 @@ async function build(image: BuiltImage, archive: string, work: ImageBuildContext
   }
 }
 
+/** Returns a build context as a tar archive. */
+async function* packContext(folder: string): AsyncIterable<Buffer> {
+  const { create } = await import("tar");
+  yield* create({ cwd: folder, portable: true }, (await readdir(folder)).sort());
+}
+
 function dockerBuildError(name: string, output: string): EnvironmentError {
   const tail = stripVTControlCharacters(output).trim().split("\n").slice(-12).join("\n");
-  const fix = output.includes("exec format error")
-    ? "Building for another architecture needs emulation: https://docs.docker.com/build/building/multi-platform/#qemu"
-    : "Builds in containers download their dependencies: check that Docker's containers can reach the internet and that its disk is not full.";
-  return new EnvironmentError(`Docker could not build the image ${name}:\n${tail}`, fix);
+  return new EnvironmentError(`Docker could not build the image ${name}:\n${tail}`, buildFailureFix(output));
+}
+
+function buildFailureFix(output: string): string {
+  if (output.includes("exec format error"))
+    return "Building for another architecture needs emulation: https://docs.docker.com/build/building/multi-platform/#qemu";
+  // The patterns match errors of the Rust and Go compilers.
+  if (/error\[E\d+\]|\.go:\d+:\d+: (undefined|cannot|syntax error)/.test(output))
+    return "The sources do not compile with the compiler in the build image. Use another version of the program, or name a published image with --image.";
+  return "Builds in containers download their dependencies: check that Docker's containers can reach the internet and that its disk is not full.";
 }

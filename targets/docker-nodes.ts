@@ -6,7 +6,8 @@ import type { KubeConfig } from "@kubernetes/client-node";
 import type { ImageArchive } from "../images/archive.ts";
 import { parseReference } from "../images/reference.ts";
 import { EnvironmentError } from "../schema/errors.ts";
-import { docker, ensureImage, hasImage, lastLine } from "../toolchain/docker-engine.ts";
+import { docker, dockerSave, ensureImage, hasImage, lastLine } from "../toolchain/docker-engine.ts";
+import type { ExecResult } from "../toolchain/exec.ts";
 import type { OrreryHome } from "../toolchain/home.ts";
 import { buildImagesLocally, type PulledImage } from "./images.ts";
 import { removeKindnetLimits } from "./kindnet.ts";
@@ -48,11 +49,9 @@ async function loadPulledImages(
   images: readonly PulledImage[],
   preparing: PrepareContext,
 ): Promise<void> {
-  // Kubernetes pulls the tag `latest` for every pod, even if the node has it.
-  const loadable = images.filter(({ reference }) => !parseReference(reference).name.endsWith(":latest"));
-  const transfer = loadable.length === 0 ? undefined : await inspectNodes(cluster, preparing);
+  const transfer = images.length === 0 ? undefined : await inspectNodes(cluster, preparing);
   if (transfer === undefined) return;
-  for (const { reference, otherwise } of loadable) {
+  for (const { reference, otherwise } of images) {
     const problem = await transferImage(reference, transfer);
     if (problem === undefined) continue;
     if (otherwise === undefined) {
@@ -96,7 +95,15 @@ async function transferImage(reference: string, transfer: ImageTransferContext):
   const { nodes, architecture, progress, signal } = transfer;
   const { name } = parseReference(reference);
   const isOnNodes = [...nodes.values()].every((names) => names.includes(name));
-  if (isOnNodes && (name.includes("@") || !(await hasImage(reference, { signal })))) return undefined;
+  if (isOnNodes && name.includes("@")) return undefined;
+  const isInDocker = await hasImage(reference, { signal });
+  if (name.endsWith(":latest") && (isInDocker || isOnNodes)) {
+    // A pull could overwrite the user's own build, which Docker does not reliably distinguish from a pulled image.
+    progress.note(
+      `the copy of ${reference} on this machine is used; \`docker pull ${reference}\` gets the registry's current one`,
+    );
+  }
+  if (isOnNodes && !isInDocker) return undefined;
   const pullProblem = await ensureImage(reference, transfer);
   if (pullProblem !== undefined) return pullProblem;
   const format = "{{.Id}} {{.Architecture}}";
@@ -141,8 +148,8 @@ async function loadAs(alias: string, reference: string, transfer: ImageTransferC
   try {
     await runDockerOrThrow(["tag", reference, alias], transfer);
     // Without --platform, the archive lists platforms whose layers were never pulled, and kind cannot load it.
-    const saved = await docker(["save", "--platform", `linux/${architecture}`, "--output", archive, alias], { signal });
-    if (saved.code !== 0) await runDockerOrThrow(["save", "--output", archive, alias], transfer);
+    const saved = await dockerSave(["--platform", `linux/${architecture}`, alias], archive, { signal });
+    if (saved.code !== 0) outputOrThrow(["save", alias], await dockerSave([alias], archive, { signal }));
     await transfer.load({ reference: alias, archive });
   } finally {
     await docker(["rmi", "--no-prune", alias], {});
@@ -167,7 +174,10 @@ const imagesCommand = (node: string): string[] => [
 ];
 
 async function runDockerOrThrow(args: readonly string[], { signal }: PrepareContext): Promise<string> {
-  const result = await docker(args, { signal });
+  return outputOrThrow(args, await docker(args, { signal }));
+}
+
+function outputOrThrow(args: readonly string[], result: ExecResult): string {
   if (result.code === 0) return result.stdout.trim();
   const fix = "Check `docker info` and `docker ps --all`.";
   throw new EnvironmentError(`docker ${args.join(" ")} failed: ${lastLine(result)}.`, fix);

@@ -1,3 +1,4 @@
+import { createWriteStream } from "node:fs";
 import { z } from "zod";
 import { EnvironmentError } from "../schema/errors.ts";
 import { type ExecOptions, type ExecResult, exec, missingProgramHandler, tail, tryParseJson } from "./exec.ts";
@@ -35,6 +36,9 @@ export async function dockerEngine(options: ExecOptions = {}): Promise<DockerEng
 /**
  * Runs docker until it exits. A non-zero exit code is returned, not thrown.
  *
+ * Pass Orrery's files through the standard input and output, and not by their paths. Docker from Ubuntu's snap cannot
+ * open hidden folders such as ~/.orrery.
+ *
  * @throws EnvironmentError if docker is not installed
  */
 export async function docker(args: readonly string[], options: ExecOptions): Promise<ExecResult> {
@@ -43,6 +47,10 @@ export async function docker(args: readonly string[], options: ExecOptions): Pro
   const missing = missingProgramHandler("This target needs Docker; there is no docker on PATH.", fix);
   return await exec("docker", args, options).catch(missing);
 }
+
+/** Runs `docker save` with the given arguments, and writes the archive to a file. */
+export const dockerSave = (args: readonly string[], archive: string, options: ExecOptions): Promise<ExecResult> =>
+  docker(["save", ...args], { ...options, output: createWriteStream(archive) });
 
 /** Returns true if the Docker engine has the image. */
 export async function hasImage(reference: string, options: ExecOptions = {}): Promise<boolean> {

@@ -1,5 +1,7 @@
-import { spawn } from "node:child_process";
+import { type ChildProcessByStdio, spawn } from "node:child_process";
 import { createInterface } from "node:readline";
+import type { Readable, Writable } from "node:stream";
+import { pipeline } from "node:stream/promises";
 import { EnvironmentError } from "../schema/errors.ts";
 
 /** Options for starting a program. */
@@ -16,6 +18,10 @@ export interface ExecOptions {
   readonly graceMs?: number;
   /** Called with each line of output as it appears. */
   readonly onLine?: (line: string, stream: "stdout" | "stderr") => void;
+  /** The data for the standard input. */
+  readonly input?: AsyncIterable<Uint8Array> | undefined;
+  /** Receives the standard output, which is then not part of the result. */
+  readonly output?: Writable;
 }
 
 /** The output and exit code of a program. */
@@ -25,6 +31,9 @@ export interface ExecResult {
   readonly stdout: string;
   readonly stderr: string;
 }
+
+/** The errors of writing to a program that has exited. Its exit code says whether that is a failure. */
+const closedPipeCodes = new Set(["EPIPE", "ECONNRESET", "ERR_STREAM_PREMATURE_CLOSE", "ERR_STREAM_DESTROYED"]);
 
 /**
  * Runs a program until it exits. It gets a separate process group, so that an abort also kills its children. A non-zero
@@ -38,9 +47,13 @@ export async function exec(file: string, args: readonly string[], options: ExecO
     cwd: options.cwd,
     env: options.env ?? process.env,
     ...(options.uid === undefined ? {} : { uid: options.uid, gid: options.gid }),
-    stdio: ["ignore", "pipe", "pipe"],
+    stdio: [options.input === undefined ? "ignore" : "pipe", "pipe", "pipe"],
     detached: true,
-  });
+  }) as ChildProcessByStdio<Writable | null, Readable, Readable>;
+  const transfers = Promise.allSettled([
+    options.input && child.stdin && pipeline(options.input, child.stdin),
+    options.output && pipeline(child.stdout, options.output),
+  ]);
   let graceTimer: NodeJS.Timeout | undefined;
   const kill = () => {
     if (options.graceMs === undefined) return killGroup(child.pid, "SIGKILL");
@@ -51,6 +64,7 @@ export async function exec(file: string, args: readonly string[], options: ExecO
   const timer = options.timeoutMs === undefined ? undefined : setTimeout(kill, options.timeoutMs);
   const output = { stdout: "", stderr: "" };
   for (const stream of ["stdout", "stderr"] as const) {
+    if (stream === "stdout" && options.output !== undefined) continue;
     child[stream].setEncoding("utf8");
     if (options.onLine === undefined) {
       child[stream].on("data", (text: string) => {
@@ -70,6 +84,9 @@ export async function exec(file: string, args: readonly string[], options: ExecO
       child.once("close", resolve);
     });
     options.signal?.throwIfAborted();
+    for (const transfer of await transfers) {
+      if (transfer.status === "rejected" && !closedPipeCodes.has(transfer.reason?.code)) throw transfer.reason;
+    }
     return { code, ...output };
   } finally {
     clearTimeout(timer);

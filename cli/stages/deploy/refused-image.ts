@@ -12,8 +12,8 @@ const dockerHubRateLimit = /You have reached your (unauthenticated )?pull rate l
 
 const dockerTargets = ["kind", "minikube"];
 const dockerRemedy =
-  "Orrery loads an image that Docker has, unless its tag is `latest` or it is for another architecture. Check the name, or " +
-  "provide the image under another tag with `docker pull`, `docker build` or `docker tag`";
+  "Orrery loads an image that Docker has, unless it is for another architecture. Check the name, or " +
+  "provide the image with `docker pull`, `docker build` or `docker tag`";
 
 const waitingReasons = ["ErrImagePull", "ImagePullBackOff"];
 

@@ -192,6 +192,18 @@ describe("preparing the cluster", () => {
     expect(await called("pull")).toEqual([]);
   });
 
+  test("pulls and loads the tag latest, and reports when it uses an earlier copy", async () => {
+    const { write, read, prepareUserImages, called } = await setUp();
+    await write("engine", "mychain sha256:aa arm64");
+    await write("registry", "mychain sha256:bb arm64", "redis sha256:cc arm64");
+    expect(await prepareUserImages("mychain", "redis")).toMatch(/^the copy of mychain on this machine is used.*$/);
+    expect(await called("pull")).toEqual(["pull --quiet redis"]);
+    expect(await read("node")).toEqual(
+      expect.arrayContaining(["docker.io/library/mychain:latest", "docker.io/library/redis:latest"]),
+    );
+    expect(await prepareUserImages("redis")).toContain("`docker pull redis`");
+  });
+
   test("fails instead of keeping an outdated image on the node if the new image cannot be loaded", async () => {
     const { write, prepareUserImages } = await setUp();
     await write("engine", "mychain:dev sha256:aa arm64");
@@ -211,11 +223,11 @@ describe("preparing the cluster", () => {
     expect(await read("node")).toContain("docker.io/library/mychain:dev");
   });
 
-  test("lets the nodes pull images that Docker cannot pull or export, and images tagged latest", async () => {
+  test("lets the nodes pull images that Docker cannot pull or export", async () => {
     const { write, read, prepareUserImages, called } = await setUp();
     await write("engine", "nats:2 sha256:aa arm64");
     await write("failing", "^save");
-    expect(await prepareUserImages("kind-registry:5000/node:1", "nats:2", "redis")).toMatch(
+    expect(await prepareUserImages("kind-registry:5000/node:1", "nats:2")).toMatch(
       /pull kind-registry:5000\/node:1 themselves: toomanyrequests\n.*pull nats:2 themselves: .*stub failure\.$/,
     );
     expect(await called("pull")).toEqual(["pull --quiet kind-registry:5000/node:1"]);

@@ -6,7 +6,8 @@ import { OrreryHome } from "../../../toolchain/home.ts";
 
 /**
  * A stub of `docker` that keeps its state in files. The files `engine` and `registry` list one image per line as
- * `<reference> <id> <architecture>`. The file `node` lists the names of the images on the cluster's node.
+ * `<reference> <id> <architecture>`. The file `node` lists the names of the images on the cluster's node. Like Docker
+ * from Ubuntu's snap, the stub cannot open Orrery's cache.
  */
 const dockerProgram = `#!/bin/sh
 cd "$(dirname "$0")"
@@ -14,16 +15,18 @@ echo "$*" >> calls
 for last; do :; done
 if [ -s failing ] && echo "$*" | grep -qf failing; then echo "stub failure" >&2; exit 1; fi
 case "$*" in
+  *"$ORRERY_CACHE"*) echo "permission denied" >&2; exit 1 ;;
   info*) echo '{"ServerVersion": "28.5.1", "NCPU": 4, "MemTotal": 6210000000}' ;;
   ps*) echo "node running" ;;
   "image inspect"*) grep -F "$last " engine | cut -d " " -f 2- | grep . ;;
   pull*) grep -F "$last " registry >> engine || { echo "toomanyrequests" >&2; exit 1; } ;;
-  save*) while [ "$1" != --output ]; do shift; done; echo "$last" > "$2" ;;
+  save*) echo "$last" ;;
+  "buildx build"*" -"|load) cat > input ;;
   exec*" list "*) cat node ;;
   exec*" tag "*) echo "$last" >> node ;;
   exec*" remove "*) grep -vxF "$last" node > kept; mv kept node ;;
   push*) echo "digest: sha256:${"ab".repeat(32)} size: 1" ;;
-  buildx*|tag*|rmi*|load*) ;;
+  buildx*|tag*|rmi*) ;;
   *) echo "unexpected: $*" >&2; exit 64 ;;
 esac
 `;
