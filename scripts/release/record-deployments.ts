@@ -3,6 +3,7 @@ import { delimiter, join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { KubeConfig } from "@kubernetes/client-node";
 import { z } from "zod";
+import { linkOwnProgram } from "../../test/support/own-program.ts";
 import { queryPod, requestPod } from "../../test/support/pod-proxy.ts";
 import { type ExecOptions, run } from "../../toolchain/exec.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
@@ -52,6 +53,9 @@ const deployments: readonly Deployment[] = [
   },
 ];
 
+/** The name of the example of a user's own Pulumi program, and of its experiment. */
+const ownProgram = "own-program";
+
 /** The version being recorded. */
 export interface Release {
   /** The folder with the version's code and installed packages. */
@@ -67,10 +71,12 @@ export async function recordDeployments(release: Release): Promise<void> {
   // This passphrase only decrypts the recorded stack settings.
   await writeFile(join(release.home, "passphrase"), "recorded release\n");
   try {
+    await recordOwnProgram(release);
     for (const deployment of deployments) await recordDeployment(release, deployment);
     // Stop the cluster so that nothing writes to the volumes while they are copied.
     await orrery(release, "local", "down");
     for (const { experiment } of deployments) await recordVolumes(release, experiment.name);
+    await recordVolumes(release, ownProgram);
   } finally {
     await orrery(release, "local", "reset");
   }
@@ -108,21 +114,58 @@ async function recordDeployment(release: Release, { experiment, first }: Deploym
   await orrery(release, "run", file);
   await recordRun(release, name);
   await mkdir(folder, { recursive: true });
-  if (network.system === "kv") await writeKeys(release, name);
+  if (network.system === "kv") {
+    await writeKeys(release, name);
+    await orrery(release, "save", file, join(folder, "network.orrery"));
+  }
   if (network.system === "ceramic") {
     await writeFile(join(folder, "documents.json"), JSON.stringify(await writeDocuments(release, name), null, 2));
   }
   const stack = `${name}-local`;
-  const pulumi = async (command: string): Promise<unknown> => {
-    const script = `eval "$('${process.execPath}' cli/orrery.js env)" && pulumi ${command} --stack ${stack}`;
-    return JSON.parse(await run("bash", ["-c", script], execOptions(release)));
-  };
-  const state = JSON.stringify(await pulumi("stack export --show-secrets"));
-  await writeCompressed(join(folder, "state.json.gz"), JSON.parse(withPlaceholderPaths(state, release)));
-  await writeCompressed(join(folder, "settings.json.gz"), await pulumi("config --json --show-secrets"));
+  await recordStack(release, await pulumiCommand(release, release.checkout, stack), folder);
   for (const path of [file, `stacks/Pulumi.${stack}.yaml`]) {
     await cp(join(release.checkout, path), join(folder, path.replace("stacks/", "")));
   }
+}
+
+/** Deploys the example of a user's own Pulumi program with plain `pulumi up`, and records the program and its stack. */
+async function recordOwnProgram(release: Release): Promise<void> {
+  const folder = join(release.output, "stacks", ownProgram);
+  const program = join(folder, "program");
+  const project = join(release.home, ownProgram);
+  await cp(join(release.checkout, "examples", ownProgram), program, {
+    recursive: true,
+    filter: (path) => !path.endsWith(".md"),
+  });
+  await linkOwnProgram(program, project, release.checkout);
+  await orrery(release, "local", "up");
+  const loaded = await orrery(release, "images", "load", "kv", "driver", "shell", "--json");
+  const images = z.array(z.object({ name: z.string(), reference: z.string() })).parse(JSON.parse(loaded));
+  const pulumi = await pulumiCommand(release, project, "dev");
+  await pulumi("stack", "init");
+  await pulumi("config", "set", "--secret", "rootSecret", "5a".repeat(32));
+  for (const { name, reference } of images) await pulumi("config", "set", "--path", `images.${name}`, reference);
+  await pulumi("up", "--yes", "--skip-preview");
+  await writeKeys(release, ownProgram);
+  await recordStack(release, pulumi, folder);
+}
+
+type PulumiCommand = (...args: string[]) => Promise<string>;
+
+/** Returns a function that runs `pulumi` on a stack, with the variables that the version's `orrery env` prints. */
+async function pulumiCommand(release: Release, cwd: string, stack: string): Promise<PulumiCommand> {
+  const options = execOptions(release);
+  const variables = z.record(z.string(), z.string()).parse(JSON.parse(await orrery(release, "env", "--json")));
+  const env = { ...options.env, ...variables, KUBECONFIG: kubeconfigIn(release.home) };
+  return (...args) => run("pulumi", [...args, "--stack", stack, "--non-interactive"], { ...options, cwd, env });
+}
+
+/** Records the state and the configuration of a stack. */
+async function recordStack(release: Release, pulumi: PulumiCommand, folder: string): Promise<void> {
+  const state = await pulumi("stack", "export", "--show-secrets");
+  const settings = await pulumi("config", "--json", "--show-secrets");
+  await writeCompressed(join(folder, "state.json.gz"), JSON.parse(withPlaceholderPaths(state, release)));
+  await writeCompressed(join(folder, "settings.json.gz"), JSON.parse(settings));
 }
 
 /** Copies a run, without its HTML reports, and saves it as a baseline. */
@@ -170,9 +213,11 @@ async function writeDocuments({ home }: Release, name: string): Promise<Record<s
   return written;
 }
 
+const kubeconfigIn = (home: string): string => join(home, "clusters/local/kubeconfig");
+
 function loadKubeConfig(home: string): KubeConfig {
   const config = new KubeConfig();
-  config.loadFromFile(join(home, "clusters/local/kubeconfig"));
+  config.loadFromFile(kubeconfigIn(home));
   return config;
 }
 

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
-import { afterEach, describe, expect, test } from "vitest";
+import { afterEach, describe, expect, onTestFinished, test } from "vitest";
 import { buildImages } from "../../images/build.ts";
 import { importImages } from "../../local/cluster/index.ts";
 import { clusterPaths } from "../../local/cluster/paths.ts";
@@ -10,8 +10,9 @@ import { eventually } from "../support/chains/quorum-nodes.ts";
 import { orrery, removeStack } from "../support/cli.ts";
 import { cluster } from "../support/cluster.ts";
 import { requestPod } from "../support/pod-proxy.ts";
-import { deployReleased } from "../support/released-stack.ts";
+import { deployReleased, deployReleasedProgram, type RedeployTarget } from "../support/released-stack.ts";
 import { recordedPath, releasesToOpen } from "../support/releases.ts";
+import { temporaryFolder } from "../support/toolchain.ts";
 
 const name = "released-kv";
 // These must be the same keys that scripts/release/record-deployments.ts writes.
@@ -26,29 +27,36 @@ async function loadCurrentImages(): Promise<(name: string) => string> {
   return (wanted) => images.find((image) => image.reference.includes(`/${wanted}:`))?.reference ?? wanted;
 }
 
-const deployed = releasesToOpen.filter((release) => existsSync(recordedPath(release, "stacks", name)));
+const redeployTarget = async (): Promise<RedeployTarget> => ({
+  config: cluster.config(),
+  kubeconfig: cluster.kubeconfig(),
+  volumes: clusterPaths(new OrreryHome({ root: cluster.home() })).volumes,
+  env: cluster.environment(),
+  image: await loadCurrentImages(),
+});
 
-describe.skipIf(!cluster.available).each(deployed)("a key-value store deployed by release %s", (release) => {
+function clientOf(experiment: string) {
+  const config = cluster.config();
+  const namespace = `orrery-${experiment}`;
+  const requestKey = (key: string, member: number, request = {}) =>
+    requestPod(config, { namespace, pod: `kv-${member}`, port: 8080 }, `kv/${key}`, request);
+  const isAnswered = ({ status }: { readonly status: number }) => status === 200 || status === 404;
+  const read = async (key: string) => (await eventually(key, () => requestKey(key, 0), isAnswered)).text;
+  return { requestKey, read };
+}
+
+const releasesWith = (stack: string): string[] =>
+  releasesToOpen.filter((release) => existsSync(recordedPath(release, "stacks", stack)));
+
+describe.skipIf(!cluster.available).each(releasesWith(name))("a key-value store deployed by release %s", (release) => {
   const file = recordedPath(release, `stacks/${name}/${name}.json`);
 
   afterEach(async () => await removeStack(file, cluster.environment()));
 
   test("`orrery up` upgrades the store, which keeps every key and accepts writes during the upgrade", async () => {
     const env = cluster.environment();
-    const config = cluster.config();
-    const volumes = clusterPaths(new OrreryHome({ root: cluster.home() })).volumes;
-    const image = await loadCurrentImages();
-    await deployReleased(release, name, { config, kubeconfig: cluster.kubeconfig(), volumes, env, image });
-    const requestKey = async (key: string, member: number, request = {}) =>
-      await requestPod(config, { namespace: `orrery-${name}`, pod: `kv-${member}`, port: 8080 }, `kv/${key}`, request);
-    const read = async (key: string) =>
-      (
-        await eventually(
-          key,
-          () => requestKey(key, 0),
-          ({ status }) => status === 200 || status === 404,
-        )
-      ).text;
+    await deployReleased(release, name, await redeployTarget());
+    const { requestKey, read } = clientOf(name);
     expect(await read("kept-0")).toBe("value-0");
 
     const written: string[] = [];
@@ -70,5 +78,18 @@ describe.skipIf(!cluster.available).each(deployed)("a key-value store deployed b
     expect(written.length).toBeGreaterThan(0);
     expect(await Promise.all(keys.map((key) => read(`kept-${key}`)))).toEqual(keys.map((key) => `value-${key}`));
     expect(await Promise.all(written.map(read))).toEqual(written.map(() => "value"));
+  });
+});
+
+describe.skipIf(!cluster.available).each(releasesWith("own-program"))("a user's program for release %s", (release) => {
+  test("`pulumi up` with the current components keeps every key and the stack's outputs", async () => {
+    const pulumi = await deployReleasedProgram(release, "own-program", await temporaryFolder(), await redeployTarget());
+    onTestFinished(async () => void (await pulumi("destroy", "--yes", "--skip-preview", "--remove")), 600_000);
+    const outputs = await pulumi("stack", "output", "--json");
+    expect(JSON.parse(outputs).members).toHaveLength(3);
+    await pulumi("up", "--yes", "--skip-preview");
+    expect(await pulumi("stack", "output", "--json")).toBe(outputs);
+    const { read } = clientOf("own-program");
+    expect(await Promise.all(keys.map((key) => read(`kept-${key}`)))).toEqual(keys.map((key) => `value-${key}`));
   });
 });

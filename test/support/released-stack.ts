@@ -12,7 +12,8 @@ import { parse } from "yaml";
 import { z } from "zod";
 import { run } from "../../toolchain/exec.ts";
 import { eventually } from "./chains/quorum-nodes.ts";
-import { execute, orrery } from "./cli.ts";
+import { orrery } from "./cli.ts";
+import { linkOwnProgram } from "./own-program.ts";
 import { recorded, recordedPath } from "./releases.ts";
 
 /** The cluster to which a recorded stack is redeployed. */
@@ -36,11 +37,48 @@ const stateSchema = z.looseObject({ deployment: z.looseObject({ resources: z.arr
 const saltSchema = z.object({ encryptionsalt: z.string() });
 const settingsSchema = z.record(z.string(), z.object({ value: z.string(), secret: z.boolean().optional() }));
 
+type State = z.output<typeof stateSchema>;
+type PulumiCommand = (...args: string[]) => Promise<string>;
+
 /**
  * Restores a stack that an earlier release deployed: its Kubernetes objects, volume data and Pulumi state. The images
  * are replaced with the current ones, because old images would have to be compiled.
  */
 export async function deployReleased(release: string, name: string, target: RedeployTarget): Promise<void> {
+  const state = await restoreObjects(release, name, target);
+  const init = await orrery(["init", recordedPath(release, `stacks/${name}/${name}.json`)], target.env);
+  if (init.code !== 0) throw new Error(init.stderr);
+  const pulumi = await pulumiCommand(".", `${name}-local`, target);
+  const settings = await recorded(release, `stacks/${name}/settings.json.gz`, settingsSchema);
+  await pulumi("config", "set", "--secret", "orrery:rootSecret", settings["orrery:rootSecret"]?.value ?? "");
+  await importState(pulumi, state, `stacks/Pulumi.${name}-local.yaml`);
+}
+
+/**
+ * Like {@link deployReleased}, for the stack of a user's own Pulumi program, which is copied to a folder.
+ *
+ * @returns a function that runs `pulumi` on the stack, with the current components and images
+ */
+export async function deployReleasedProgram(
+  release: string,
+  name: string,
+  folder: string,
+  target: RedeployTarget,
+): Promise<PulumiCommand> {
+  const state = await restoreObjects(release, name, target);
+  await linkOwnProgram(recordedPath(release, "stacks", name, "program"), folder, process.cwd());
+  const pulumi = await pulumiCommand(folder, "dev", target);
+  await pulumi("stack", "init");
+  const settings = await recorded(release, `stacks/${name}/settings.json.gz`, settingsSchema);
+  for (const [key, { value, secret }] of Object.entries(settings)) {
+    await pulumi("config", "set", secret ? "--secret" : "--plaintext", key, String(withImages(value, target.image)));
+  }
+  await importState(pulumi, state, join(folder, "Pulumi.dev.yaml"));
+  return pulumi;
+}
+
+/** Creates the recorded objects and volumes, and returns the state that describes them on this cluster. */
+async function restoreObjects(release: string, name: string, target: RedeployTarget): Promise<State> {
   const state = await recorded(release, `stacks/${name}/state.json.gz`, stateSchema);
   const data = await mkdtemp(join(tmpdir(), "orrery-volumes-"));
   await run("tar", [
@@ -51,7 +89,7 @@ export async function deployReleased(release: string, name: string, target: Rede
     data,
   ]);
   for (const resource of state.deployment.resources) {
-    if (resource.type === "pulumi:providers:kubernetes") {
+    if (resource.type === "pulumi:providers:kubernetes" && "kubeconfig" in resource.inputs) {
       Object.assign(resource.inputs, { kubeconfig: target.kubeconfig });
       Object.assign(resource.outputs, { kubeconfig: target.kubeconfig });
     }
@@ -67,28 +105,17 @@ export async function deployReleased(release: string, name: string, target: Rede
     Object.assign(resource.outputs, { metadata });
   }
   await rm(data, { recursive: true });
-  await restoreStack(release, name, state, target.env);
+  return state;
 }
 
-/** Creates the stack with its recorded settings and state. */
-async function restoreStack(
-  release: string,
-  name: string,
-  state: z.output<typeof stateSchema>,
-  env: NodeJS.ProcessEnv,
-): Promise<void> {
-  const init = await orrery(["init", recordedPath(release, `stacks/${name}/${name}.json`)], env);
-  if (init.code !== 0) throw new Error(init.stderr);
-  const variables = JSON.parse((await orrery(["env", "--json"], env)).stdout);
-  const settings = await recorded(release, `stacks/${name}/settings.json.gz`, settingsSchema);
-  const pulumi = async (...args: string[]): Promise<void> => {
-    const { code, stderr } = await execute("pulumi", [...args, "--stack", `${name}-local`], {
-      env: { ...env, ...variables },
-    });
-    if (code !== 0) throw new Error(`pulumi ${args[0]} ${args[1]}: ${stderr}`);
-  };
-  await pulumi("config", "set", "--secret", "orrery:rootSecret", settings["orrery:rootSecret"]?.value ?? "");
-  const { encryptionsalt: salt } = saltSchema.parse(parse(await readFile(`stacks/Pulumi.${name}-local.yaml`, "utf8")));
+async function pulumiCommand(cwd: string, stack: string, target: RedeployTarget): Promise<PulumiCommand> {
+  const variables = JSON.parse((await orrery(["env", "--json"], target.env)).stdout);
+  const env = { ...process.env, ...target.env, ...variables, KUBECONFIG: target.kubeconfig };
+  return (...args) => run("pulumi", [...args, "--stack", stack, "--non-interactive"], { cwd, env });
+}
+
+async function importState(pulumi: PulumiCommand, state: State, settingsFile: string): Promise<void> {
+  const { encryptionsalt: salt } = saltSchema.parse(parse(await readFile(settingsFile, "utf8")));
   // The recorded secrets are in plain text. The import encrypts them with the key of this Orrery home.
   const secrets = { type: "passphrase", state: { salt } };
   const file = join(await mkdtemp(join(tmpdir(), "orrery-state-")), "state.json");

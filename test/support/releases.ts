@@ -6,6 +6,8 @@ import { isExtended } from "./level.ts";
 
 const folder = resolve("test/releases");
 
+export const latestRelease = "ee24e59";
+
 /** Commits of the released versions, oldest first; `scripts/record-release.ts` records what their users have. */
 export const releases: readonly string[] = [
   "d17dadc",
@@ -15,10 +17,11 @@ export const releases: readonly string[] = [
   "db042c6",
   "01a2a09",
   "50592ac",
+  latestRelease,
 ];
 
 /** Releases whose stored data is opened with real programs. The fixed set opens only that of the latest release. */
-export const releasesToOpen: readonly string[] = isExtended ? releases : releases.slice(-1);
+export const releasesToOpen: readonly string[] = isExtended ? releases : [latestRelease];
 
 /** Returns the path of a file in the record of a release. */
 export const recordedPath = (release: string, ...path: string[]): string => join(folder, release, ...path);
