@@ -23,10 +23,12 @@ export interface DockerEngine {
   readonly stop: () => Promise<void>;
 }
 
-/** The settings of a private engine, which cannot reach a registry. */
+/** The settings of a private engine, which cannot reach a public registry. */
 export interface EngineOptions {
   /** The ID of a group that may use the engine, in addition to root. */
   readonly group?: number;
+  /** The URL of a mirror of Docker Hub in the engine's network namespace. */
+  readonly mirror?: string;
   /**
    * Loads images into the engine.
    *
@@ -35,6 +37,9 @@ export interface EngineOptions {
    */
   readonly loadImages: (env: NodeJS.ProcessEnv) => Promise<Readonly<Record<string, string>>>;
 }
+
+/** The address at which containers and builds reach the network namespace of a private engine. */
+export const bridgeAddress = "198.18.255.1";
 
 const startTimeoutMs = 180_000;
 
@@ -89,13 +94,20 @@ async function nameImages(data: string, names: Readonly<Record<string, string>>)
 }
 
 /** Starts dockerd in new namespaces, so that it has no network access and its containers exit with it. */
-async function startDaemon(folder: string, { group = 0 }: EngineOptions): Promise<PrivateEngine> {
+async function startDaemon(folder: string, { group = 0, mirror }: EngineOptions): Promise<PrivateEngine> {
   const { path, unshare } = await enginePrograms(folder);
   const socket = `unix://${join(folder, "docker.sock")}`;
   const cgroup = `orrery-docker-${process.pid}`;
   const log = await open(join(folder, "dockerd.log"), "w");
   const args = ["--mount", "--net", "--pid", "--uts", "--ipc", "--fork", "--kill-child", "--mount-proc", "sh", "-c"];
-  const server = spawn(unshare, [...args, script, "sh", join(folder, "data"), socket, cgroup, String(group)], {
+  const options = [
+    `--data-root=${join(folder, "data")}`,
+    `--host=${socket}`,
+    `--cgroup-parent=/${cgroup}`,
+    `--group=${group}`,
+  ];
+  if (mirror !== undefined) options.push(`--registry-mirror=${mirror}`);
+  const server = spawn(unshare, [...args, script, "sh", ...options], {
     env: { ...process.env, PATH: path },
     stdio: ["ignore", log.fd, log.fd],
   });
@@ -124,8 +136,7 @@ const script = `set -e
 mount --make-rprivate /
 mount -t tmpfs tmpfs /run
 ip link set lo up
-exec dockerd --data-root "$1" --exec-root /run/docker -H "$2" --cgroup-parent "/$3" --group "$4" --bip 198.18.255.1/24 \\
-  --default-address-pool base=198.18.128.0/18,size=24`;
+exec dockerd "$@" --exec-root /run/docker --bip ${bridgeAddress}/24 --default-address-pool base=198.18.128.0/18,size=24`;
 
 interface PrivateEngine extends DockerEngine {
   /** With SIGTERM, the engine saves its state for a later start. */

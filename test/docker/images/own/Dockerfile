@@ -1,0 +1,3 @@
+FROM busybox:1.37.0-musl
+COPY greeting /
+RUN cat /greeting > /built
