@@ -47,9 +47,12 @@ test("the cheapest case of each kind gets its recorded verdict, property states 
 
 if (isExhaustive)
   describe(`with seed ${testSeed}`, () => {
-    test("200 sound and 200 damaged networks get no wrong verdict, and at most 5 % get none", async () => {
+    test("none of 200 damaged networks passes, at most 2 of 200 sound ones fail, and at most 5 % get no verdict", async () => {
       const judged = await judgeAll(drawCases(testSeed, 200).cases);
-      expect(errorsIn(judged)).toEqual([]);
+      expect(errorsIn(judged.filter(({ truth }) => truth !== "sound"))).toEqual([]);
+      // At the published rate of 1 in 2,000, one seed in 10 gives a false alarm, and one in 6,500 gives more than two.
+      const falseAlarms = errorsIn(judged.filter(({ truth }) => truth === "sound"));
+      expect(falseAlarms.length, falseAlarms.join("\n")).toBeLessThanOrEqual(2);
       expect(judged.filter(({ verdict }) => verdict === "invalid").length / judged.length).toBeLessThanOrEqual(0.05);
     });
   });
