@@ -3,11 +3,13 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Command, InvalidArgumentError, Option } from "commander";
+import { messageOf } from "../schema/errors.ts";
 import { OrreryHome } from "../toolchain/home.ts";
 import { withLock } from "../toolchain/lock.ts";
 import { type SuiteName, suiteNames, suiteOf } from "./suites.ts";
 import { type Level, levels, testSeed, variables } from "./support/level.ts";
-import { changedFiles, projectFiles, type Selection, selectTests } from "./support/runner/changed.ts";
+import { latestRelease } from "./support/releases.ts";
+import { changedFiles, projectFiles, type Selection, selectTests, unchangedSuites } from "./support/runner/changed.ts";
 import { runSuite } from "./support/runner/suite-process.ts";
 import { readTally, tallyText, tallyVariable, withSkipFailures } from "./support/runner/tally.ts";
 import { shareTestHome } from "./support/runner/test-home.ts";
@@ -18,10 +20,16 @@ interface Options {
   readonly except?: readonly SuiteName[];
   readonly changed?: true;
   readonly since?: string;
+  readonly skipUnchanged?: true;
   readonly fullLength?: true;
   readonly seed?: number;
   readonly list?: true;
 }
+
+const remainingTests = [
+  "These were the unit tests. To run the rest, as root on Linux: npm run test:all",
+  "That takes hours; test/README.md has shorter selections, such as .ci/run.",
+];
 
 const print = (text: string): void => void process.stdout.write(`${text}\n`);
 
@@ -34,6 +42,7 @@ const command = new Command("npm run test:all --")
   .addOption(
     new Option("--since <commit>", "compare with this commit instead of origin/main").implies({ changed: true }),
   )
+  .option("--skip-unchanged", "leave out the optional suites whose files have not changed since the latest release")
   .option("--full-length", "run endurance suites at their full length, which takes hours")
   .option(
     "--seed <number>",
@@ -79,9 +88,24 @@ async function select(named: readonly SuiteName[]): Promise<Selection> {
   const candidates: Selection = options.changed
     ? selectTests(await changedFiles(options.since).catch(cannotCompare), await projectFiles())
     : new Map(suiteNames.map((name) => [name, []]));
+  const omitted = [...(options.except ?? []), ...(options.skipUnchanged ? await unchangedSinceRelease() : [])];
   const isWanted = (name: SuiteName) =>
-    isInLevel(name) && (named.length === 0 || named.includes(name)) && !options.except?.includes(name);
+    isInLevel(name) && (named.length === 0 || named.includes(name)) && !omitted.includes(name);
   return new Map([...candidates].filter(([name]) => isWanted(name)));
+}
+
+async function unchangedSinceRelease(): Promise<SuiteName[]> {
+  try {
+    const unchanged = unchangedSuites(await changedFiles(latestRelease));
+    process.stderr.write(
+      `Unchanged since release ${latestRelease}, and left out: ${unchanged.join(", ") || "none"}.\n`,
+    );
+    return unchanged;
+  } catch (error) {
+    // A shallow clone does not have the commit of the release.
+    process.stderr.write(`No suite is left out, because the changes are unknown: ${messageOf(error)}\n`);
+    return [];
+  }
 }
 
 async function runAll(selection: Selection): Promise<void> {
@@ -109,6 +133,6 @@ async function runAll(selection: Selection): Promise<void> {
   }
   const tally = withSkipFailures(readTally(file), process.env.ORRERY_REQUIRE_CLUSTER === "1");
   rmSync(folder, { recursive: true });
-  process.stdout.write(`\n${tallyText(tally)}`);
+  process.stdout.write(`\n${tallyText(tally, options.level === "quick" ? remainingTests : [])}`);
   process.exitCode = tally.failures.length > 0 ? 1 : 0;
 }

@@ -4,6 +4,8 @@ import type { Level } from "./support/level.ts";
 export interface Suite {
   /** The lowest level that runs the suite. Each level includes the levels below it. */
   readonly level: Level;
+  /** `.ci/run` leaves the suite out unless its tests or the files that it covers have changed since the latest release. */
+  readonly onlyIfChanged?: true;
   /** Glob patterns of the test files. A file belongs to exactly one suite. */
   readonly include: readonly string[];
   /** The suite needs the shared cluster, a browser, Docker or the AWS emulator; see test/support/*-setup.ts. */
@@ -26,9 +28,18 @@ const system = (name: string): string[] => [`components/${name}`, `workloads/${n
 /** A suite that runs a cluster in Docker. The fixed set runs only the part of its setup that needs no Docker. */
 const docker = (name: string, covers: readonly string[]): Suite => ({
   level: "ci",
+  onlyIfChanged: true,
   include: [`test/docker/${name}.test.ts`],
   setup: ["docker"],
   covers: [...covers, "targets", "images", "test/docker/{images,as-user.sh,runc-capabilities.ts}"],
+});
+
+/** A suite that runs the test runner or the linters of another language. */
+const native = (name: string, covers: readonly string[]): Suite => ({
+  level: "ci",
+  onlyIfChanged: true,
+  include: integration(`native/${name}`),
+  covers,
 });
 
 /** All suites, in the order in which they run. */
@@ -42,14 +53,21 @@ export const suites = {
   },
   /** Like `unit`, but each file computes for several seconds, for example to run fault searches on simulated networks. */
   slow: {
-    level: "quick",
+    level: "ci",
     isIndependent: true,
     include: ["test/slow/**/*.test.ts", "test/golden/**/*.test.ts"],
     covers: ["test/slow", "test/golden", "test/corpus"],
   },
+  /** Tests that start processes or wait for real timers, but need no cluster. */
+  process: {
+    level: "ci",
+    isIndependent: true,
+    include: ["test/process/**/*.test.ts"],
+    covers: ["test/process"],
+  },
   /** One complete run on the cluster. It compiles nothing that `npm start` has not built. */
   first: {
-    level: "quick",
+    level: "ci",
     include: e2e("kv"),
     setup: ["cluster"],
     covers: [
@@ -66,14 +84,6 @@ export const suites = {
       ],
     ],
   },
-
-  /** Tests that start processes or wait for real timers, but need no cluster. */
-  process: {
-    level: "ci",
-    isIndependent: true,
-    include: ["test/process/**/*.test.ts"],
-    covers: ["test/process"],
-  },
   /** Every kind of link fault in one run, and every kind of member fault in two others. */
   faults: {
     level: "ci",
@@ -89,12 +99,14 @@ export const suites = {
   },
   upgrade: {
     level: "ci",
+    onlyIfChanged: true,
     include: e2e("upgrade"),
     setup: ["cluster"],
     covers: ["workloads/conductor/upgrades", "schema/actions/upgrade*.ts", "components/kv", "components/systems.ts"],
   },
   custom: {
     level: "ci",
+    onlyIfChanged: true,
     include: e2e("custom", "custom-setup", "roles"),
     setup: ["cluster"],
     covers: [
@@ -124,12 +136,14 @@ export const suites = {
   },
   mesh: {
     level: "ci",
+    onlyIfChanged: true,
     include: e2e("mesh"),
     setup: ["cluster"],
     covers: [...system("mesh"), "nodes/mesh", "checkers/delivery"],
   },
   dht: {
     level: "ci",
+    onlyIfChanged: true,
     include: e2e("dht"),
     setup: ["cluster"],
     covers: [...system("dht"), "nodes/dht", "nodes/dht-js", "images/dht-js", "images/postgres"],
@@ -165,35 +179,50 @@ export const suites = {
       ...["nodes/quorum/go.mod", "images/ceramic", "toolchain/kubo"],
     ],
   },
+  /** A short report card in two slots, from the network that the latest release saved. */
+  card: { level: "ci", include: e2e("card"), setup: ["cluster"], covers: ["cli/{slots,studies}", "stacks/restore"] },
   /** The package as users install it. */
   package: {
     level: "ci",
+    onlyIfChanged: true,
     include: e2e("package"),
     setup: ["cluster"],
     covers: ["library", "examples/own-program", "examples/own-system", "scripts/prepare.js", "tsconfig.package.json"],
   },
   browser: {
     level: "ci",
+    onlyIfChanged: true,
     include: ["test/browser/*.test.ts"],
     setup: ["browser"],
     concurrency: 2,
     covers: ["analysis/report", "cli/ui", "nodes/racecourse"],
   },
-  /** Tests and linters of the Rust and Go code, and the linter of the workflows. */
-  native: {
+  "fault-agent": native("fault-agent", ["nodes/fault-agent"]),
+  "mesh-peer": native("mesh-peer", ["nodes/mesh"]),
+  "quorum-agent": native("quorum-agent", ["nodes/quorum"]),
+  /** The linters of the Rust, Go and Python code. */
+  "native-lint": native("lint", ["**/*.{rs,go,py}"]),
+  workflows: {
     level: "ci",
-    include: integration("native", "native-lint"),
-    covers: [
-      ...["nodes/kv", "nodes/mesh", "nodes/fault-agent", "nodes/quorum", "nodes/dht", "toolchain/cmd", "test/tools"],
-      ...["**/*.{rs,go,py}", ".github", "action.yml", "ci/*.yml"],
-    ],
+    onlyIfChanged: true,
+    include: integration("workflows"),
+    covers: [".github", "action.yml", "ci/*.yml", "ci/workflow-files.ts"],
   },
 
+  /** The tests of the Rust and Go programs that take longest to compile. */
+  native: { level: "all", include: integration("native/large-programs"), covers: ["nodes/{kv,dht}", "toolchain/cmd"] },
   /** Node programs and checkers as local processes, against other implementations. */
   interop: {
     level: "all",
     include: integration("mesh", "dht-members", "network-faults", "porcupine"),
-    covers: ["checkers/linearizability", "nodes/mesh", "nodes/dht", "nodes/dht-js", "workloads/conductor/network"],
+    covers: [
+      "checkers/linearizability",
+      "nodes/mesh",
+      "nodes/dht",
+      "nodes/dht-js",
+      "workloads/conductor/network",
+      "test/tools",
+    ],
   },
   /** The commands that need no cluster, under the oldest supported Node.js. */
   "oldest-node": {
@@ -388,7 +417,7 @@ export const suites = {
     level: "all",
     include: integration("images", "go-install", "kube-score"),
     setup: ["cluster"],
-    covers: ["images"],
+    covers: ["images", "test/tools"],
   },
   plugin: {
     level: "all",
@@ -439,8 +468,14 @@ export const suites = {
 
   kind: docker("kind", ["kind"]),
   minikube: docker("minikube", ["minikube"]),
-  /** `npm start` as a user without root or compilers, whose target is kind. */
-  user: docker("ordinary-user", ["kind"]),
+  /** The tutorial, `npm start` and every Docker build, as a user without root or compilers. */
+  user: docker("ordinary-user", [
+    "kind",
+    "toolchain/compilers.ts",
+    "nodes/*/Cargo.{toml,lock}",
+    "docs/getting-started/first-experiment.md",
+    "test/docker/internet",
+  ]),
 } as const satisfies Readonly<Record<string, Suite>>;
 
 /** Name of a suite and of its vitest project. */

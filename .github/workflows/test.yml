@@ -1,4 +1,4 @@
-# `npm test` for every pull request, and all suites every night (test/README.md).
+# The static checks, the tests without processes and one experiment for every pull request, and all suites every night (test/README.md).
 name: Test
 on:
   pull_request:
@@ -15,6 +15,11 @@ concurrency:
 
 jobs:
   test:
+    strategy:
+      fail-fast: false
+      matrix:
+        # All suites together would exceed the time limit of one job.
+        part: ${{ fromJSON(github.event_name == 'pull_request' && '["pull request"]' || '["chains", "docker", "others"]') }}
     runs-on: ubuntu-24.04
     timeout-minutes: ${{ github.event_name == 'pull_request' && 60 || 300 }} # a new runner compiles every tool and image
     steps:
@@ -30,12 +35,29 @@ jobs:
           go-version-file: toolchain/go.mod
           cache: false
       - run: npm ci
+      - name: Install what the suite `user` needs for its substitutes of the compiler images
+        if: matrix.part == 'docker'
+        run: |
+          "$CONDA/bin/conda" create --yes --prefix "$RUNNER_TEMP/conda" --override-channels --channel conda-forge micromamba
+          sudo install "$RUNNER_TEMP/conda/bin/micromamba" /usr/local/bin/
+          sudo apt-get install --yes debian-archive-keyring
       # The embedded cluster needs root. ORRERY_REQUIRE_CLUSTER turns a test that cannot run into a failure.
-      - name: npm test
+      - name: Static checks, and the suites unit, slow and first
         if: github.event_name == 'pull_request'
-        run: sudo env HOME="$HOME" PATH="$PATH" CI=true ORRERY_REQUIRE_CLUSTER=1 npm test
+        run: |
+          npm run check
+          sudo env HOME="$HOME" PATH="$PATH" CI=true ORRERY_REQUIRE_CLUSTER=1 npm run test:all -- --level ci unit slow first
       - name: npm run test:all
         if: github.event_name != 'pull_request'
+        env:
+          PART: ${{ matrix.part }}
         run: |
+          chains=chain,evm,cosmos,chain-upgrades,ethereum,groups,saved
+          docker=kind,minikube,user
+          case "$PART" in
+            chains) suites=$chains ;;
+            docker) suites=$docker ;;
+            *) suites=--except=$chains,$docker ;;
+          esac
           sudo rm -rf /usr/local/lib/android /usr/share/dotnet # the compiler caches need the disk space
-          sudo env HOME="$HOME" PATH="$PATH" CI=true ORRERY_REQUIRE_CLUSTER=1 npm run test:all
+          sudo env HOME="$HOME" PATH="$PATH" CI=true ORRERY_REQUIRE_CLUSTER=1 npm run test:all -- "$suites"

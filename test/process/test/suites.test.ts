@@ -8,7 +8,13 @@ import { run } from "../../../toolchain/exec.ts";
 import { type SuiteName, suiteNames, suiteOf } from "../../suites.ts";
 import { execute } from "../../support/cli.ts";
 import { releases } from "../../support/releases.ts";
-import { changedFiles, projectFiles, selectTests, suitesCovering } from "../../support/runner/changed.ts";
+import {
+  changedFiles,
+  projectFiles,
+  selectTests,
+  suitesCovering,
+  unchangedSuites,
+} from "../../support/runner/changed.ts";
 
 const files = await projectFiles();
 const sources = files.filter((file) => /^(?!test\/).+\/.+\.(ts|js|rs|go)$/.test(file));
@@ -57,6 +63,24 @@ describe("the table of suites", () => {
 
 test("every recorded release is in the list that the tests use", () => {
   expect(releases.toSorted()).toEqual(readdirSync("test/releases").sort());
+});
+
+describe("the suites of .ci/run", () => {
+  const always = ["unit", "slow", "process", "first", "faults", "chain", "quorum", "ceramic", "releases", "card"];
+  const selected = (...changed: string[]) => fixedSet.filter((name) => !unchangedSuites(changed).includes(name));
+
+  test("are the same for no change, for shared code and for a README", () => {
+    expect(selected()).toEqual(always);
+    expect(selected("cli/main.ts", "nodes/mesh/README.md")).toEqual(always);
+  });
+
+  test.each([
+    ["nodes/mesh/src/added.rs", ["mesh", "mesh-peer", "native-lint"]],
+    ["test/e2e/dht.test.ts", ["dht"]],
+    [".github/workflows/test.yml", ["workflows"]],
+  ])("grow with a change to %s", (file, added) => {
+    expect(selected(file).filter((name) => !always.includes(name))).toEqual(added);
+  });
 });
 
 describe("test:changed", () => {
@@ -142,7 +166,7 @@ describe("the runner", () => {
   });
 
   test.each([
-    [["ceramik"], "The suites are unit, slow, first"],
+    [["ceramik"], "The suites are unit, slow, process"],
     [["--level", "ci", "long"], "level ci does not include long"],
     [["--since", "no-such-commit"], "cannot list the changed files"],
   ])("refuses %j", async (args, message) => {

@@ -70,8 +70,11 @@ export function withSkipFailures(tally: Tally, requiresAll: boolean): Tally {
   return { ...tally, failures };
 }
 
-/** Formats failures, skips and times. The last line is `N passed, N failed, N skipped`. */
-export function tallyText({ passed, failures, skips, retried, files, suites }: Tally): string {
+/** Formats failures, skips, times and closing notes. The last line is `N passed, N failed, N skipped`. */
+export function tallyText(
+  { passed, failures, skips, retried, files, suites }: Tally,
+  notes: readonly string[] = [],
+): string {
   const table = (title: string, rows: readonly Timed[]): string[] =>
     rows.length === 0 ? [] : [title, ...rows.map(({ name, ms }) => `${(ms / 1000).toFixed(1).padStart(8)} s  ${name}`)];
   const total = { name: "total", ms: suites.reduce((sum, { ms }) => sum + ms, 0) };
@@ -84,6 +87,7 @@ export function tallyText({ passed, failures, skips, retried, files, suites }: T
     ...retried.map((text) => `repeated: ${text}`),
     ...table("slowest files:", files.toSorted((one, other) => other.ms - one.ms).slice(0, 10)),
     ...table("suites:", suites.length > 1 ? [...suites, total] : suites),
+    ...notes,
     `${passed} passed, ${failures.length} failed, ${skips.length} skipped`,
   ];
   return `${lines.join("\n")}\n`;

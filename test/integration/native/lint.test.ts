@@ -3,13 +3,13 @@ import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { run } from "../../toolchain/exec.ts";
-import { OrreryHome } from "../../toolchain/home.ts";
-import { lintNative } from "../support/native-lint.ts";
-import { pythonPrograms } from "../support/python.ts";
+import { run } from "../../../toolchain/exec.ts";
+import { OrreryHome } from "../../../toolchain/home.ts";
+import { lintNative } from "../../support/native-lint.ts";
+import { pythonPrograms } from "../../support/python.ts";
 
 /** The Rust and Go files of release 20dcbb3, which predate the lint check. No file is ever added to this list. */
-const exempt = readFileSync("test/integration/native-lint-exempt.txt", "utf8").trim().split("\n");
+const exempt = readFileSync("test/integration/native/lint-exempt.txt", "utf8").trim().split("\n");
 
 test("new Rust and Go files pass clippy, rustfmt, go vet and gofmt", async () => {
   const targets = join(OrreryHome.fromEnvironment().cache, "cargo");
