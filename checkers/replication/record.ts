@@ -17,7 +17,10 @@ export function record(
   const plan = { endpoints, timeoutMs, worker: index, deadlineMs, measureFromUs };
   const watch = new ReplicationWatch(plan, observe, clock, over);
   return {
-    completed: (operation, isMeasured) => watch.completed(operation, isMeasured),
+    completed: (operation, isMeasured) => {
+      // The tracked writes must match the event log. The recovery phase has its own log, and counts toward no metric.
+      if (isMeasured || operation.intendedUs < measureFromUs) watch.completed(operation, isMeasured);
+    },
     afterLoad: () => watch.settled(stop),
     finish: async () => ({
       result: { replication: await watch.stop() },
