@@ -105,10 +105,11 @@ async function build(image: BuiltImage, archive: string, work: ImageBuildContext
   }
 }
 
-/** Returns a build context as a tar archive. */
+/** Returns a build context as a tar archive whose files belong to root, as they would if Docker read the folder. */
 async function* packContext(folder: string): AsyncIterable<Buffer> {
   const { create } = await import("tar");
-  yield* create({ cwd: folder, portable: true }, (await readdir(folder)).sort());
+  const entries = (await readdir(folder)).sort();
+  yield* create({ cwd: folder, onWriteEntry: ({ stat }) => stat && Object.assign(stat, { uid: 0, gid: 0 }) }, entries);
 }
 
 function dockerBuildError(name: string, output: string): EnvironmentError {
@@ -122,5 +123,5 @@ function buildFailureFix(output: string): string {
   // The patterns match errors of the Rust and Go compilers.
   if (/error\[E\d+\]|\.go:\d+:\d+: (undefined|cannot|syntax error)/.test(output))
     return "The sources do not compile with the compiler in the build image. Use another version of the program, or name a published image with --image.";
-  return "Builds in containers download their dependencies: check that Docker's containers can reach the internet and that its disk is not full.";
+  return "Builds in containers download their dependencies: check that Docker's containers can reach the internet and that its disk is not full. Behind a proxy, set `proxies` in ~/.docker/config.json.";
 }

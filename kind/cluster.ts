@@ -53,7 +53,7 @@ export async function createCluster(context: KindContext, options: KindOptions):
   let done = 0;
   const onLine = (line: string) => context.progress.update(task, { done: ++done, detail: line.trim() });
   const detail = () => `${nodes} node${nodes === 1 ? "" : "s"}`;
-  const create = () => runKind(context, args, `The kind cluster ${cluster} could not be created`, onLine);
+  const create = () => runKind(context, args, `The kind cluster ${cluster} could not be created`, { onLine });
   await runTask(context.progress, task, create, { detail }).catch(async (error: Error) => {
     if (alreadyExists.test(error.message)) await rm(config);
     else await cleanUp(context, cluster);
@@ -117,10 +117,13 @@ export async function loadImages(
 ): Promise<void> {
   const present = await Promise.all(nodes.map((node) => nodeImages(node, context)));
   for (const { reference, archive } of images) {
-    if (present.every((held) => held.has(reference))) continue;
-    const args = ["load", "image-archive", archive, "--name", cluster];
+    const lacking = nodes.filter((_, index) => !present[index]?.has(reference));
+    if (lacking.length === 0) continue;
     const failure = `The image ${reference} (${archive}) could not be loaded into the kind cluster`;
-    await runTask(context.progress, `load ${reference}`, () => runKind(context, args, failure));
+    // kind hands its open file to `docker exec`. Docker from Ubuntu's snap may read a pipe, but no file in ~/.orrery.
+    const args = ["load", "image-archive", "/dev/stdin", "--name", cluster, "--nodes"];
+    const loadInto = (node: string) => runKind(context, [...args, node], failure, { inputFile: archive });
+    await runTask(context.progress, `load ${reference}`, () => Promise.all(lacking.map(loadInto)));
   }
 }
 
@@ -133,10 +136,13 @@ async function runKind(
   context: KindContext,
   args: readonly string[],
   failure: string,
-  onLine?: (line: string) => void,
+  { inputFile, ...options }: Pick<ExecOptions, "onLine"> & { readonly inputFile?: string } = {},
 ): Promise<void> {
   const env = { ...process.env, KIND_EXPERIMENTAL_PROVIDER: "docker" };
-  const result = await exec(context.kind, args, { env, signal: context.signal, ...(onLine && { onLine }) });
+  // A shell creates the pipe, because Node.js would pass a socket, which cannot be opened as /dev/stdin.
+  const pipe = inputFile === undefined ? [] : ["sh", "-c", 'cat "$0" | "$@"', inputFile];
+  const [program = "", ...rest] = [...pipe, context.kind, ...args];
+  const result = await exec(program, rest, { ...options, env, signal: context.signal });
   if (result.code !== 0) throw toKindError(failure, extractKindError(`${result.stdout}\n${result.stderr}`));
 }
 

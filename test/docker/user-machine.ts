@@ -23,9 +23,9 @@ const userId = 61_234;
 /** The newest versions that users have. The suite `oldest-node` covers the other end. */
 const userPrograms = [`node-linux-${process.arch}@26`, "npm@12"];
 
-/** Like Docker from Ubuntu's snap, this command cannot open the hidden folders of the user's home folder. */
+/** Like Docker from Ubuntu's snap, this command can neither open nor inherit files in the hidden folders of the user's home folder. */
 const confinedDocker = `#!/bin/sh
-case "$*" in *"$HOME"/.*) echo "docker $*: permission denied" >&2; exit 1 ;; esac
+case "$* $(readlink /proc/$$/fd/0 /proc/$$/fd/1)" in *"$HOME"/.*) echo "docker $*: permission denied" >&2; exit 1 ;; esac
 DOCKER_BUILDKIT=1 exec "$0-client" "$@"
 `;
 

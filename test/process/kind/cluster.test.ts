@@ -173,7 +173,7 @@ test("loads only the images that a node lacks, and names the archive if loading 
   await stubProgram("docker", { "exec --privileged x-control-plane ctr": { text: "orrery.dev/kv:1\n" } });
   await stubProgram("kind", { "load image-archive": { text: "" } });
   await loadImages(context, "x", ["x-control-plane"], images);
-  expect(await calls("kind")).toEqual(["load image-archive /images/driver-2.tar --name x"]);
+  expect(await calls("kind")).toEqual(["load image-archive /dev/stdin --name x --nodes x-control-plane"]);
   await stubProgram("kind", { "load image-archive": { fixture: "load-no-cluster", code: 1 } });
   await expect(loadImages(context, "x", ["x-control-plane"], images)).rejects.toThrow(
     /orrery\.dev\/driver:2 \(\/images\/driver-2\.tar\) could not be loaded[\s\S]*no nodes found/,
