@@ -7,6 +7,7 @@ import { run } from "../toolchain/exec.ts";
 import { ifMissing } from "../toolchain/files.ts";
 import { sourceRoot } from "../toolchain/source-root.ts";
 import { git } from "./changes.ts";
+import { allowGit, lacksGitSetting } from "./git-dependency.ts";
 import type { GraphRequest, StackGraph } from "./graphs.ts";
 
 /**
@@ -72,7 +73,11 @@ async function renderCheckout(
 }
 
 async function installPackages(folders: readonly string[]): Promise<void> {
-  for (const cwd of folders) await run("npm", ["ci", "--ignore-scripts", "--no-audit", "--no-fund"], { cwd });
+  for (const cwd of folders) {
+    // The base commit can be older than the project's setting for npm 12.
+    const flags = (await lacksGitSetting(cwd)) ? [`--${allowGit}`] : [];
+    await run("npm", ["ci", "--ignore-scripts", "--no-audit", "--no-fund", ...flags], { cwd });
+  }
 }
 
 /**
