@@ -54,7 +54,8 @@ const stacks = await Promise.all(
   releases
     .filter((release) => existsSync(recordedPath(release, "stacks")))
     .map(async (release) => {
-      const names = await readdir(recordedPath(release, "stacks"));
+      // A user's own program has no experiment file to render. The suite `releases` updates its stack on a cluster.
+      const names = (await readdir(recordedPath(release, "stacks"))).filter((name) => name !== "own-program");
       return await Promise.all(
         names.map(async (name) => {
           const { deployment } = await recorded(release, `stacks/${name}/state.json.gz`, stateSchema);
