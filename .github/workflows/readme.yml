@@ -20,6 +20,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
+        # kind needs 3 CPUs. In a private repository, these runners have only 2, so name larger ones.
         runner: [ubuntu-24.04, ubuntu-24.04-arm]
         part: [readme, images]
     runs-on: ${{ matrix.runner }}

@@ -10,6 +10,6 @@ test("a workflow runs the commands of the README on x64 and arm64, without sudo"
   expect(steps.filter((step) => step.if?.includes("readme")).map(({ run }) => run)).toEqual(
     commandsOf("README.md").filter((line) => !line.startsWith("git clone")),
   );
-  expect(job.strategy.matrix.runner).toEqual(["ubuntu-24.04", "ubuntu-24.04-arm"]);
+  expect(job.strategy.matrix.runner).toEqual([expect.not.stringContaining("arm"), expect.stringContaining("arm")]);
   expect(text).not.toContain("sudo");
 });
