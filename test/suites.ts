@@ -187,7 +187,7 @@ export const suites = {
     onlyIfChanged: true,
     include: e2e("package"),
     setup: ["cluster"],
-    covers: ["library", "examples/own-program", "examples/own-system", "scripts/prepare.js", "tsconfig.package.json"],
+    covers: ["library", "examples/own-{program,system}", "scripts/prepare.js", "package.json", "tsconfig.package.json"],
   },
   browser: {
     level: "ci",
