@@ -100,7 +100,7 @@ describe.runIf(inject("docker").isRoot)("a user without root or compilers", { ti
         JSON.parse((await expectExit(0, `npx orrery images build ${kind}.yaml --json`)).stdout),
       );
       const member = built.find(({ name }) => !Object.hasOwn(images, name));
-      await expectExit(0, `docker load < ${member?.archive}`);
+      await expectExit(0, `cat ${member?.archive} | docker load`);
       const container = `docker run --rm --network none --user 65532 --entrypoint= ${member?.reference}`;
       expect((await expectExit(0, `${container} ${command}`)).stdout).toBe(`${output}\n`);
     });
