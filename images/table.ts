@@ -233,7 +233,7 @@ export const images = {
   },
   kubo: {
     description: "kubo: blocks and pubsub below js-ceramic",
-    upstream: "docker.io/ipfs/kubo:v0.39.0",
+    upstream: "docker.io/ipfs/kubo:v0.40.1",
     ...toolPrograms({ kubo: "ipfs" }),
   },
   goquorum: {

@@ -20,7 +20,7 @@ const collectorVersion = "0.155.0";
 /** A Jaeger release has two version numbers, one for the Go module and one for the v2 program. */
 const jaegerModuleVersion = "1.76.0";
 const jaegerVersion = "2.13.0";
-const kuboVersion = "0.39.0";
+const kuboVersion = "0.40.1";
 const traefikVersion = "3.7.13";
 const actionlintVersion = "1.7.12";
 const kindVersion = "0.30.0";
@@ -330,7 +330,7 @@ export const tools = {
       gitHubReleaseFile("ipfs/kubo", kuboVersion, `kubo_v${kuboVersion}_{os}-{amd64}.tar.gz`, { kubo: "kubo/ipfs" }),
     ],
     condaForge: {
-      version: "0.40.1", // This version has the same repository format.
+      version: kuboVersion,
       packages: { "kubo-0.40.1-hfc2019e_0": "ca5111872d9d685248abaab677b868004290026e73861ce2e4916f8d8af20312" },
       names: { kubo: "ipfs" },
     },
