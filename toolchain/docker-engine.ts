@@ -1,6 +1,6 @@
 import { createWriteStream } from "node:fs";
 import { z } from "zod";
-import { EnvironmentError } from "../schema/errors.ts";
+import { EnvironmentError, messageOf } from "../schema/errors.ts";
 import { type ExecOptions, type ExecResult, exec, missingProgramHandler, tail, tryParseJson } from "./exec.ts";
 import { silentProgress, type WorkOptions } from "./progress.ts";
 
@@ -49,8 +49,19 @@ export async function docker(args: readonly string[], options: ExecOptions): Pro
 }
 
 /** Runs `docker save` with the given arguments, and writes the archive to a file. */
-export const dockerSave = (args: readonly string[], archive: string, options: ExecOptions): Promise<ExecResult> =>
-  docker(["save", ...args], { ...options, output: createWriteStream(archive) });
+export async function dockerSave(args: readonly string[], archive: string, options: ExecOptions): Promise<ExecResult> {
+  const output = createWriteStream(archive);
+  try {
+    return await docker(["save", ...args], { ...options, output });
+  } catch (error) {
+    if (error !== output.errored) throw error;
+    throw new EnvironmentError(
+      `Cannot write the image archive ${archive}: ${messageOf(error)}.`,
+      "Check that this folder is writable and that its disk has free space.",
+      { cause: error },
+    );
+  }
+}
 
 /** Returns true if the Docker engine has the image. */
 export async function hasImage(reference: string, options: ExecOptions = {}): Promise<boolean> {

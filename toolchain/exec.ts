@@ -84,9 +84,9 @@ export async function exec(file: string, args: readonly string[], options: ExecO
       child.once("close", resolve);
     });
     options.signal?.throwIfAborted();
-    for (const transfer of await transfers) {
-      if (transfer.status === "rejected" && !closedPipeCodes.has(transfer.reason?.code)) throw transfer.reason;
-    }
+    const [sent, received] = await transfers;
+    if (sent.status === "rejected" && !closedPipeCodes.has(sent.reason?.code)) throw sent.reason;
+    if (received.status === "rejected") throw received.reason;
     return { code, ...output };
   } finally {
     clearTimeout(timer);
