@@ -19,7 +19,7 @@ export function record(
   return {
     completed: (operation, isMeasured) => {
       // The tracked writes must match the event log. The recovery phase has its own log, and counts toward no metric.
-      if (isMeasured || operation.intendedUs < measureFromUs) watch.completed(operation, isMeasured);
+      if (!operation.isRecovery) watch.completed(operation, isMeasured);
     },
     afterLoad: () => watch.settled(stop),
     finish: async () => ({

@@ -71,6 +71,8 @@ export interface RecoveryMoment {
 export interface RecoveryOperation extends Completed {
   /** True if the driver chose its pod or its account, so that it says nothing about the operation as a whole. */
   readonly isTargeted?: boolean;
+  /** True for an operation of the recovery phase. */
+  readonly isRecovery?: boolean;
 }
 
 /** A pod or an account that an operation should be tried at. */

@@ -4,13 +4,13 @@ import { pathToFileURL } from "node:url";
 import { registeredBuiltInCheckers } from "../../schema/checkers/registry.ts";
 import type { Progress } from "../../schema/run/conductor-api.ts";
 import { checkerFile, type RunSpec } from "../../schema/run/spec.ts";
-import type { Completed } from "./load.ts";
 import type {
   BuiltInRecorder,
   BuiltInRecording,
   DriverWorker,
   RecordingChecker,
   RecoveryMoment,
+  RecoveryOperation,
   RecoveryState,
 } from "./recorder.ts";
 
@@ -33,7 +33,7 @@ export async function startRecorders(checkers: readonly RecordingChecker[], work
     if (recorder !== undefined) recorders.set(checker.name, recorder);
   }
   return {
-    completed(operation: Completed, isMeasured: boolean): void {
+    completed(operation: RecoveryOperation, isMeasured: boolean): void {
       for (const recorder of recorders.values()) recorder.completed?.(operation, isMeasured);
     },
     progress: (): Partial<Progress> => Object.assign({}, ...[...recorders.values()].map((one) => one.progress?.())),

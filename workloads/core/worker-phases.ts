@@ -124,7 +124,7 @@ export async function runPhases(task: WorkerIdentity, session: WorkerSession): P
     check: recorders.checkRecovery,
     completed: (done) => {
       recoveryEvents.add(done, false, done.outcome.ok ? "ok" : (done.outcome.code ?? "error"));
-      recorders.completed(done, false);
+      recorders.completed({ ...done, isRecovery: true }, false);
     },
     beforeLoad: (connector.measureAfter ?? connector.tables) && (() => cool().then(measureOnce)),
   });

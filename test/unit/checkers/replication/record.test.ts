@@ -15,7 +15,7 @@ test("tracks the writes of the event log, which has the warm-up but not the reco
   const recorder = record(worker as unknown as DriverWorker, { deadlineMs: 1_000 });
   recorder.completed?.(acknowledged("warm-up", startUs + 2e6, 0), false);
   recorder.completed?.(acknowledged("measure", startUs + 10e6, 0), true);
-  recorder.completed?.(acknowledged("recovery", startUs + 40e6, 0), false);
+  recorder.completed?.({ ...acknowledged("recovery", startUs + 40e6, 0), isRecovery: true }, false);
   const finished = Promise.resolve(recorder.finish());
   await clock.runUntil(finished);
   expect(await finished).toMatchObject({ result: { replication: { events: 2 } } });
