@@ -201,7 +201,7 @@ export const suites = {
   "mesh-peer": native("mesh-peer", ["nodes/mesh"]),
   "quorum-agent": native("quorum-agent", ["nodes/quorum"]),
   /** The linters of the Rust, Go and Python code. */
-  "native-lint": native("lint", ["**/*.{rs,go,py}"]),
+  "native-lint": native("lint", ["**/*.{rs,go,py}", "test/integration/native/lint-exempt.txt"]),
   workflows: {
     level: "ci",
     onlyIfChanged: true,

@@ -36,11 +36,9 @@ export const suitesCovering = (file: string): SuiteName[] =>
 /** Returns the suites with `onlyIfChanged` whose tests and covered files are all unchanged. READMEs do not count. */
 export function unchangedSuites(changed: readonly string[]): SuiteName[] {
   const covering = changed.filter((file) => !file.endsWith("README.md")).flatMap(suitesCovering);
-  // These files only start the runner of another language, whose tests are in the covered folders.
-  const tests = changed.filter((file) => !file.startsWith("test/integration/native/"));
   return suiteNames.filter((name) => {
     const { onlyIfChanged, include } = suiteOf(name);
-    const hasChangedTest = include.some((pattern) => tests.some((file) => matchesGlob(file, pattern)));
+    const hasChangedTest = include.some((pattern) => changed.some((file) => matchesGlob(file, pattern)));
     return onlyIfChanged && !hasChangedTest && !covering.includes(name);
   });
 }
