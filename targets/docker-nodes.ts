@@ -104,7 +104,7 @@ async function transferImage(reference: string, transfer: ImageTransferContext):
     );
   }
   if (isOnNodes && !isInDocker) return undefined;
-  const pullProblem = await ensureImage(reference, transfer);
+  const pullProblem = isInDocker ? undefined : await ensureImage(reference, transfer);
   if (pullProblem !== undefined) return pullProblem;
   const format = "{{.Id}} {{.Architecture}}";
   const [id = "", found] = (

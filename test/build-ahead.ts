@@ -9,7 +9,7 @@ import { installNpmProject } from "../images/npm-project.ts";
 import { type ImageName, images, isImageName } from "../images/table.ts";
 import { loadExperiment } from "../schema/load.ts";
 import { OrreryHome } from "../toolchain/home.ts";
-import { runTaskGroup } from "../toolchain/parallel.ts";
+import { hasMemoryForTwoCompilers, runTaskGroup } from "../toolchain/parallel.ts";
 import { lineProgress } from "../toolchain/progress.ts";
 import { clusterTools, imageTools, pulumiTools, resolveTools } from "../toolchain/toolchain.ts";
 
@@ -29,6 +29,7 @@ await runTaskGroup(undefined, async (start) => {
     const { experiment } = await loadExperiment("examples/cometbft.yaml");
     await build(imagesOf(experiment, false).filter(isImageName), signal);
   });
+  if (!hasMemoryForTwoCompilers()) await go;
   const others = start(async (signal) => {
     await compileAhead(home, ["kv", "fault-agent"], { progress, signal });
     const [, ceramicPackages] = images.ceramic.parts;

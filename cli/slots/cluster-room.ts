@@ -4,11 +4,7 @@ import type { LoadedExperiment } from "../../schema/load.ts";
 import { tolerationsOf } from "../../schema/placement/declared-zones.ts";
 import { coreApi, kubeConfigOf, withClusterErrors } from "../../targets/kube-client.ts";
 import { freeCapacityOf } from "../../targets/preflight/free-capacity.ts";
-import {
-  containerCountOf,
-  quantityToNumber,
-  resourceRequirementsOf,
-} from "../../targets/preflight/resource-requirements.ts";
+import { quantityToNumber, resourceRequirementsOf } from "../../targets/preflight/resource-requirements.ts";
 import { inotifyLimit } from "../../toolchain/inotify.ts";
 import { peakGraph } from "../stages/check/preflight.ts";
 import { planFor } from "../stages/plan/plan.ts";
@@ -51,8 +47,9 @@ export async function readClusterRoom(
   let containers = 0;
   for (const network of networks) {
     const graph = await peakGraph(await planFor(chosen, network), (image) => image);
-    counts.push(slotsByRequests(resourceRequirementsOf(graph), { ...free, memory }));
-    containers = Math.max(containers, containerCountOf(graph));
+    const requirements = resourceRequirementsOf(graph);
+    counts.push(slotsByRequests(requirements, { ...free, memory }));
+    containers = Math.max(containers, requirements.containers);
   }
   return {
     byRequests: fewest(counts),

@@ -5,6 +5,7 @@ import { KubeConfig } from "@kubernetes/client-node";
 import { z } from "zod";
 import { linkOwnProgram } from "../../test/support/own-program.ts";
 import { queryPod, requestPod } from "../../test/support/pod-proxy.ts";
+import { type PulumiCommand, pulumiCommand } from "../../test/support/pulumi-command.ts";
 import { type ExecOptions, run } from "../../toolchain/exec.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
 
@@ -122,7 +123,7 @@ async function recordDeployment(release: Release, { experiment, first }: Deploym
     await writeFile(join(folder, "documents.json"), JSON.stringify(await writeDocuments(release, name), null, 2));
   }
   const stack = `${name}-local`;
-  await recordStack(release, await pulumiCommand(release, release.checkout, stack), folder);
+  await recordStack(release, await pulumiOf(release, release.checkout, stack), folder);
   for (const path of [file, `stacks/Pulumi.${stack}.yaml`]) {
     await cp(join(release.checkout, path), join(folder, path.replace("stacks/", "")));
   }
@@ -141,7 +142,7 @@ async function recordOwnProgram(release: Release): Promise<void> {
   await orrery(release, "local", "up");
   const loaded = await orrery(release, "images", "load", "kv", "driver", "shell", "--json");
   const images = z.array(z.object({ name: z.string(), reference: z.string() })).parse(JSON.parse(loaded));
-  const pulumi = await pulumiCommand(release, project, "dev");
+  const pulumi = await pulumiOf(release, project, "dev");
   await pulumi("stack", "init");
   await pulumi("config", "set", "--secret", "rootSecret", "5a".repeat(32));
   for (const { name, reference } of images) await pulumi("config", "set", "--path", `images.${name}`, reference);
@@ -150,14 +151,9 @@ async function recordOwnProgram(release: Release): Promise<void> {
   await recordStack(release, pulumi, folder);
 }
 
-type PulumiCommand = (...args: string[]) => Promise<string>;
-
-/** Returns a function that runs `pulumi` on a stack, with the variables that the version's `orrery env` prints. */
-async function pulumiCommand(release: Release, cwd: string, stack: string): Promise<PulumiCommand> {
-  const options = execOptions(release);
-  const variables = z.record(z.string(), z.string()).parse(JSON.parse(await orrery(release, "env", "--json")));
-  const env = { ...options.env, ...variables, KUBECONFIG: kubeconfigIn(release.home) };
-  return (...args) => run("pulumi", [...args, "--stack", stack, "--non-interactive"], { ...options, cwd, env });
+async function pulumiOf(release: Release, cwd: string, stack: string): Promise<PulumiCommand> {
+  const variables = await orrery(release, "env", "--json");
+  return pulumiCommand(stack, variables, kubeconfigIn(release.home), { ...execOptions(release), cwd });
 }
 
 /** Records the state and the configuration of a stack. */

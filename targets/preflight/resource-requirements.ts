@@ -17,6 +17,8 @@ export interface PodRequests {
 /** The pods, volumes and images that a rendered resource graph requires. */
 export interface ResourceRequirements {
   readonly pods: readonly PodRequests[];
+  /** The number of containers that keep running, in all pods. */
+  readonly containers: number;
   /** The size of each volume, in bytes. */
   readonly volumes: readonly number[];
   /** The StorageClasses that must provision volumes. The empty string means the default class. */
@@ -54,6 +56,7 @@ export function resourceRequirementsOf(graph: readonly GraphObject[]): ResourceR
   const pods: PodRequests[] = [];
   const claims: Claim[] = [];
   const images = new Set<string>();
+  let containers = 0;
   for (const { type, inputs } of graph) {
     if (!type.startsWith("kubernetes:")) continue;
     const kind = String(inputs.kind);
@@ -67,25 +70,18 @@ export function resourceRequirementsOf(graph: readonly GraphObject[]): ResourceR
     const { name = "" } = (inputs.metadata ?? {}) as { readonly name?: string };
     for (let copy = podCountOf(kind, spec); copy > 0; copy -= 1) {
       pods.push({ workload: `${kind} ${name}`.trim(), ...requestsOf(template) });
+      containers += longRunningIn(template).length;
       claims.push(...(spec.volumeClaimTemplates ?? []).map((claim) => claim.spec ?? {}));
     }
   }
   const provisioned = claims.filter(({ volumeName }) => volumeName === undefined);
   return {
     pods,
+    containers,
     volumes: claims.map((claim) => quantityToNumber(claim.resources?.requests?.storage)),
     storageClasses: [...new Set(provisioned.map(({ storageClassName = "" }) => storageClassName))],
     images: [...images],
   };
-}
-
-/** Returns the number of containers that keep running in all pods of a rendered graph. */
-export function containerCountOf(graph: readonly GraphObject[]): number {
-  const counts = graph.map(({ inputs }) => {
-    const spec = (inputs.spec ?? {}) as WorkloadSpec;
-    return podCountOf(String(inputs.kind), spec) * longRunningIn(spec.template?.spec ?? {}).length;
-  });
-  return sum(counts);
 }
 
 const longRunningIn = ({ containers = [], initContainers = [] }: PodSpec): Container[] => [

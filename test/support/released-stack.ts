@@ -14,6 +14,7 @@ import { run } from "../../toolchain/exec.ts";
 import { eventually } from "./chains/quorum-nodes.ts";
 import { orrery } from "./cli.ts";
 import { linkOwnProgram } from "./own-program.ts";
+import { type PulumiCommand, pulumiCommand } from "./pulumi-command.ts";
 import { recorded, recordedPath } from "./releases.ts";
 
 /** The cluster to which a recorded stack is redeployed. */
@@ -38,8 +39,6 @@ const saltSchema = z.object({ encryptionsalt: z.string() });
 const settingsSchema = z.record(z.string(), z.object({ value: z.string(), secret: z.boolean().optional() }));
 
 type State = z.output<typeof stateSchema>;
-type PulumiCommand = (...args: string[]) => Promise<string>;
-
 /**
  * Restores a stack that an earlier release deployed: its Kubernetes objects, volume data and Pulumi state. The images
  * are replaced with the current ones, because old images would have to be compiled.
@@ -48,7 +47,7 @@ export async function deployReleased(release: string, name: string, target: Rede
   const state = await restoreObjects(release, name, target);
   const init = await orrery(["init", recordedPath(release, `stacks/${name}/${name}.json`)], target.env);
   if (init.code !== 0) throw new Error(init.stderr);
-  const pulumi = await pulumiCommand(".", `${name}-local`, target);
+  const pulumi = await pulumiOf(".", `${name}-local`, target);
   const settings = await recorded(release, `stacks/${name}/settings.json.gz`, settingsSchema);
   await pulumi("config", "set", "--secret", "orrery:rootSecret", settings["orrery:rootSecret"]?.value ?? "");
   await importState(pulumi, state, `stacks/Pulumi.${name}-local.yaml`);
@@ -67,7 +66,7 @@ export async function deployReleasedProgram(
 ): Promise<PulumiCommand> {
   const state = await restoreObjects(release, name, target);
   await linkOwnProgram(recordedPath(release, "stacks", name, "program"), folder, process.cwd());
-  const pulumi = await pulumiCommand(folder, "dev", target);
+  const pulumi = await pulumiOf(folder, "dev", target);
   await pulumi("stack", "init");
   const settings = await recorded(release, `stacks/${name}/settings.json.gz`, settingsSchema);
   for (const [key, { value, secret }] of Object.entries(settings)) {
@@ -108,10 +107,9 @@ async function restoreObjects(release: string, name: string, target: RedeployTar
   return state;
 }
 
-async function pulumiCommand(cwd: string, stack: string, target: RedeployTarget): Promise<PulumiCommand> {
-  const variables = JSON.parse((await orrery(["env", "--json"], target.env)).stdout);
-  const env = { ...process.env, ...target.env, ...variables, KUBECONFIG: target.kubeconfig };
-  return (...args) => run("pulumi", [...args, "--stack", stack, "--non-interactive"], { cwd, env });
+async function pulumiOf(cwd: string, stack: string, target: RedeployTarget): Promise<PulumiCommand> {
+  const { stdout } = await orrery(["env", "--json"], target.env);
+  return pulumiCommand(stack, stdout, target.kubeconfig, { cwd, env: { ...process.env, ...target.env } });
 }
 
 async function importState(pulumi: PulumiCommand, state: State, settingsFile: string): Promise<void> {

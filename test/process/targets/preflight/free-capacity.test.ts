@@ -71,7 +71,7 @@ test("counts how many more volumes can be attached to the schedulable nodes befo
   expect(free.storageClasses.map(({ attachments }) => attachments)).toEqual([30, undefined]);
   const statusOf = (volumes: number, name: string, autoscales = false) =>
     capacityChecks(
-      { pods: [], images: [], volumes: Array(volumes).fill(1), storageClasses: [name] },
+      { pods: [], containers: 0, images: [], volumes: Array(volumes).fill(1), storageClasses: [name] },
       free,
       "",
       autoscales,

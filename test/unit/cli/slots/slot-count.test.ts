@@ -9,11 +9,17 @@ import {
 } from "../../../../cli/slots/slot-count.ts";
 import { loadExperiment } from "../../../../schema/load.ts";
 import { sampleGraph } from "../../../../stacks/sample.ts";
-import { containerCountOf } from "../../../../targets/preflight/resource-requirements.ts";
+import { resourceRequirementsOf } from "../../../../targets/preflight/resource-requirements.ts";
 
 const member = { workload: "StatefulSet member", cpu: 0.3, memory: 2 ** 30 };
 const agent = { workload: "DaemonSet fault-agent", cpu: 0.1, memory: 0 };
-const needs = { pods: [member, member, member, agent], volumes: [1, 1, 1], storageClasses: [""], images: [] };
+const needs = {
+  pods: [member, member, member, agent],
+  volumes: [1, 1, 1],
+  storageClasses: [""],
+  containers: 0,
+  images: [],
+};
 const free = { cpu: 10, memory: 2 ** 40, pods: 500, nodes: 1, storageClasses: [] };
 
 test.each([
@@ -61,7 +67,7 @@ test("a usage that cannot be read is not taken for zero", async () => {
 
 test("Ubuntu's 128 inotify instances limit the slots of the CometBFT example, and 1,024 do not", async () => {
   const { experiment } = await loadExperiment("examples/cometbft.yaml");
-  const containers = containerCountOf(await sampleGraph(experiment, { run: "a" }));
+  const { containers } = resourceRequirementsOf(await sampleGraph(experiment, { run: "a" }));
   expect(slotsByInotify(containers, 1, 128)).toEqual({ slots: 3, reason: expect.stringContaining("sysctl") });
   expect(slotsByInotify(containers, 3, 128).slots).toBe(1);
   expect(fewest([autoMaximum, slotsByInotify(containers, 3, 1_024)])).toEqual(autoMaximum);
