@@ -7,19 +7,19 @@ import { checkExperiment, type ExperimentJob } from "../ci/job-experiment.ts";
 import { matchFiles, readBaselines } from "../ci/job-inputs.ts";
 import { jobText, publishJob, type ReportPaths, writeJobReports } from "../ci/job-reports.ts";
 import { type FileResult, noResult, worstVerdict } from "../ci/job-result.ts";
+import { createLimiter } from "../engine/limiter.ts";
+import { runOrResumeStudy } from "../engine/studies/run-or-resume.ts";
+import { withClusterSlots } from "../engine/studies/slots/cluster-slots.ts";
 import { fileInputError, formatProblem, messageOf } from "../schema/errors.ts";
 import { exitCodes } from "../schema/exit-codes.ts";
 import { readTextFile } from "../schema/files/text-file.ts";
 import type { LoadedExperiment } from "../schema/load.ts";
 import { type LoadedStudy, loadStudy } from "../schema/study/load.ts";
 import { isStudy } from "../schema/study/study.ts";
-import { createLimiter } from "./limiter.ts";
+import { newNetworkRunners } from "./ci-runs.ts";
 import { readExperiment } from "./read-experiment.ts";
-import { withClusterSlots } from "./slots/cluster-slots.ts";
-import { newNetworkRunners } from "./slots/new-network-runs.ts";
-import type { ParallelOptions } from "./slots/parallel-option.ts";
-import { runOrResumeStudy } from "./studies/run-or-resume.ts";
 import { type ComparisonOptions, comparisonSettings } from "./terminal/comparison-options.ts";
+import type { ParallelOptions } from "./terminal/parallel-option.ts";
 import type { ResultsOptions, Session } from "./terminal/session.ts";
 
 export interface JobOptions extends ResultsOptions, ComparisonOptions, ParallelOptions, ReportPaths {

@@ -130,7 +130,7 @@ async function formatError(error: unknown): Promise<string | undefined> {
   }
   if (!(error instanceof Error)) return String(error);
   // Imported lazily, because the Kubernetes client loads slowly.
-  const { isTransientClusterError } = await import("./cluster/retry.ts");
+  const { isTransientClusterError } = await import("../engine/network/cluster/retry.ts");
   const [reason] = error.message.split("\n", 1);
   return isTransientClusterError(error)
     ? `the cluster did not respond: ${reason}. Retry when it is reachable.`

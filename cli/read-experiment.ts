@@ -15,12 +15,16 @@ export async function readExperiment(
   const deployed =
     network === undefined
       ? { files: [], changes: {} }
-      : await (await import("./cluster/deployed-network.ts")).deployedNetwork(network, options, session);
+      : await (await import("../engine/network/cluster/deployed-network.ts")).deployedNetwork(
+          network,
+          options,
+          session,
+        );
   const loaded = await loadExperiment([...deployed.files, ...files], { ...deployed.changes, ...options.set });
   const imageWarnings =
     options.image === undefined
       ? []
-      : (await import("./stages/prepare/unused-images.ts")).unusedImages(options.image, loaded);
+      : (await import("../engine/run/prepare/unused-images.ts")).unusedImages(options.image, loaded);
   for (const warning of [...loaded.warnings, ...imageWarnings]) {
     session.console.warn(formatProblem(warning));
   }

@@ -73,7 +73,7 @@ export const suites = {
     covers: [
       ...system("kv"),
       ...["nodes/kv", "nodes/shared", "workloads/core", "workloads/conductor", "workloads/*.ts", "components/*.ts"],
-      ...["components/kubernetes", "components/workload", "stacks", "cli", "local"],
+      ...["components/kubernetes", "components/workload", "stacks", "engine", "cli", "local"],
       ...[
         "schema/*.ts",
         "schema/{checkers,files,logs,network,objectives,placement,results,run,workload}",
@@ -172,15 +172,15 @@ export const suites = {
         "components/kubernetes",
         "components/kv",
         "nodes/kv/src/store",
-        "cli/pulumi",
-        "cli/stages",
+        "engine/network/pulumi",
+        "engine/run",
         "stacks",
       ],
       ...["nodes/quorum/go.mod", "images/ceramic", "toolchain/kubo"],
     ],
   },
   /** A short report card in two slots, from the network that the latest release saved. */
-  card: { level: "ci", include: e2e("card"), setup: ["cluster"], covers: ["cli/{slots,studies}", "stacks/restore"] },
+  card: { level: "ci", include: e2e("card"), setup: ["cluster"], covers: ["engine/studies", "stacks/restore"] },
   /** The package as users install it. */
   package: {
     level: "ci",
@@ -266,7 +266,7 @@ export const suites = {
     setup: ["cluster"],
     covers: [
       "components/custom/{setup*,after-start,stable-addresses}.ts",
-      "cli/stages/deploy/failed-setup.ts",
+      "engine/run/deploy/failed-setup.ts",
       "workloads/setup",
       "workloads/conductor/network/desired-links.ts",
     ],
@@ -298,7 +298,7 @@ export const suites = {
     level: "all",
     include: e2e("diagnostics"),
     setup: ["cluster"],
-    covers: ["workloads/conductor/{logs,capture,diagnostics.ts}", "schema/capture", "cli/stages/collect"],
+    covers: ["workloads/conductor/{logs,capture,diagnostics.ts}", "schema/capture", "engine/run/collect"],
   },
   "container-faults": {
     level: "all",
@@ -316,14 +316,14 @@ export const suites = {
     level: "all",
     include: e2e("error-recovery", "context", "stored-data"),
     setup: ["cluster"],
-    covers: ["components/kubernetes", "cli/{stages,pulumi,journal,studies}", "stacks", "targets"],
+    covers: ["components/kubernetes", "engine/{network,run,studies}", "stacks", "targets"],
   },
   /** Runs and searches in which the user's connector throws, or a driver is killed. */
   "driver-failures": {
     level: "all",
     include: e2e("driver-failures"),
     setup: ["cluster"],
-    covers: ["workloads/core/uncaught-exceptions.ts", "cli/studies/fault-search.ts"],
+    covers: ["workloads/core/uncaught-exceptions.ts", "engine/studies/fault-search.ts"],
   },
   /** `orrery check` on a network with a known bug, and on its fixed side, and the commands for a working tree. */
   "report-card": {
@@ -333,18 +333,18 @@ export const suites = {
     covers: [
       "schema/study/*scenario*",
       "analysis/study/{report-card,scenario}*",
-      "cli/studies",
+      "engine/studies",
       "cli/commands/{bisect,check,exec,open,pods}.ts",
     ],
   },
   /** Several networks at once: a card that is killed and resumed, `gc`, and a CI job. */
-  parallel: { level: "all", include: e2e("parallel"), setup: ["cluster"], covers: ["cli/slots", "cli/studies"] },
+  parallel: { level: "all", include: e2e("parallel"), setup: ["cluster"], covers: ["engine/studies"] },
   /** Saving a network and starting from the file, also with interruptions. */
   saved: {
     level: "all",
     include: e2e("saved-networks", "saved-interruptions"),
     setup: ["cluster"],
-    covers: ["schema/saved", "stacks/restore", "cli/save", "checkers/saved-data", "workloads/conductor/save"],
+    covers: ["schema/saved", "stacks/restore", "engine/save", "checkers/saved-data", "workloads/conductor/save"],
   },
   /** The `evm` preset on geth: nonces under faults, and a member that serves wrong state. */
   evm: {
@@ -463,7 +463,7 @@ export const suites = {
     isEndurance: true,
     include: e2e("crashes"),
     setup: ["cluster"],
-    covers: ["local/cluster", "cli/{stages,pulumi,journal,studies}"],
+    covers: ["local/cluster", "engine/{network,run,studies}"],
   },
 
   kind: docker("kind", ["kind"]),

@@ -13,14 +13,14 @@ import { parseThreshold } from "../../analysis/compare/metric-thresholds.ts";
 import { readRunRecord } from "../../analysis/compare/runs.ts";
 import { conclusion } from "../../analysis/report/conclusion.ts";
 import { plural } from "../../analysis/report/format.ts";
+import { type VersionOptions, type VersionRuns, withVersionRuns } from "../../engine/studies/version-runs.ts";
 import { fileInputError, RunFailure } from "../../schema/errors.ts";
 import { exitCodes } from "../../schema/exit-codes.ts";
 import { visibleText } from "../../schema/logs/line-matcher.ts";
 import type { RunRecord } from "../../schema/results/comparison.ts";
 import { readExperiment } from "../read-experiment.ts";
-import { parallelOption } from "../slots/parallel-option.ts";
-import { type VersionOptions, type VersionRuns, withVersionRuns } from "../studies/version-runs.ts";
 import { parseListOption, parsePositiveInteger } from "../terminal/options.ts";
+import { parallelOption } from "../terminal/parallel-option.ts";
 import { openSession, type Session, setOption, targetCommand } from "../terminal/session.ts";
 
 interface BisectCommandOptions extends VersionOptions {

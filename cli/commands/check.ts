@@ -1,10 +1,10 @@
 import { resolve } from "node:path";
 import { reportCardRows } from "../../analysis/study/report-card.ts";
+import { writeScenarioFiles } from "../../engine/studies/scenario-files.ts";
 import { loadCheck } from "../../schema/study/load.ts";
-import { writeScenarioFiles } from "../studies/scenario-files.ts";
-import { runAndPrintStudy, type StudyCommandOptions, studyCommand } from "../studies/study-command.ts";
 import { parseListOption, parsePositiveInteger } from "../terminal/options.ts";
 import { openSession } from "../terminal/session.ts";
+import { runAndPrintStudy, type StudyCommandOptions, studyCommand } from "../terminal/study-command.ts";
 
 interface CheckOptions extends StudyCommandOptions {
   readonly only?: readonly string[];

@@ -10,6 +10,11 @@ import { previewMarkdown } from "../../ci/markdown.ts";
 import { previewOf, type StackChange } from "../../ci/preview.ts";
 import { postPreview } from "../../ci/pull-request-comment.ts";
 import { stackChanges } from "../../ci/stack-changes.ts";
+import { stackName, withStoredOptions } from "../../engine/network/pulumi/find-stack.ts";
+import { projectFolder } from "../../engine/network/pulumi/project.ts";
+import { ExperimentStack } from "../../engine/network/pulumi/stack.ts";
+import { fileConfig } from "../../engine/network/pulumi/stack-file.ts";
+import { chooseTarget, preparePulumi, targetName } from "../../engine/run/prepare/target.ts";
 import { EnvironmentError, fileInputError, InputError, RunFailure } from "../../schema/errors.ts";
 import { loadExperiment } from "../../schema/load.ts";
 import { previewSchema } from "../../schema/results/preview.ts";
@@ -19,14 +24,9 @@ import { OrreryHome } from "../../toolchain/home.ts";
 import { kubernetesPlugin } from "../../toolchain/pulumi.ts";
 import { sourceRoot } from "../../toolchain/source-root.ts";
 import type { JobOptions } from "../ci-job.ts";
-import { stackName, withStoredOptions } from "../pulumi/find-stack.ts";
-import { projectFolder } from "../pulumi/project.ts";
-import { ExperimentStack } from "../pulumi/stack.ts";
-import { fileConfig } from "../pulumi/stack-file.ts";
-import { parallelOption } from "../slots/parallel-option.ts";
-import { chooseTarget, preparePulumi, targetName } from "../stages/prepare/target.ts";
 import { allowOption, metricOption, thresholdOption } from "../terminal/comparison-options.ts";
 import { parsePositiveInteger } from "../terminal/options.ts";
+import { parallelOption } from "../terminal/parallel-option.ts";
 import {
   type CommonOptions,
   openSession,

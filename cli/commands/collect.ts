@@ -1,7 +1,7 @@
 import { resolve } from "node:path";
+import { findUncollected, unmarkUncollected } from "../../engine/run/journal/uncollected.ts";
 import { fileInputError } from "../../schema/errors.ts";
 import { exitCodes } from "../../schema/exit-codes.ts";
-import { findUncollected, unmarkUncollected } from "../journal/uncollected.ts";
 import { openSession, type ResultsOptions, targetCommand } from "../terminal/session.ts";
 
 /** `orrery collect <run>`: collects the results of a run whose command was killed. */
@@ -13,9 +13,9 @@ export const command = targetCommand()
     const results = resolve(options.results);
     const { loaded, run } = await findUncollected(results, argument);
     // Pulumi and the Kubernetes client load slowly, so they are imported after the input is validated.
-    const { startDeployedStack } = await import("../stages/prepare/stack.ts");
-    const { resumeRun } = await import("../stages/run.ts");
-    const { printVerdict } = await import("../stages/judge/judge.ts");
+    const { startDeployedStack } = await import("../../engine/run/prepare/stack.ts");
+    const { resumeRun } = await import("../../engine/run/run.ts");
+    const { printVerdict } = await import("../../engine/run/judge/judge.ts");
     const opened = await startDeployedStack(loaded, options, session);
     const outcome = await resumeRun({ ...opened, loaded, run, results, ...session });
     session.console.settle();

@@ -1,4 +1,4 @@
-import { findStack } from "../pulumi/find-stack.ts";
+import { findStack } from "../../engine/network/pulumi/find-stack.ts";
 import { type CommonOptions, deployedArgumentHelp, deployedCommand, openSession } from "../terminal/session.ts";
 
 interface DestroyOptions extends CommonOptions {

@@ -1,4 +1,10 @@
 import { styleText } from "node:util";
+import { withStoredOptions } from "../../engine/network/pulumi/find-stack.ts";
+import { doctorLinkFaultChecks, earlyFaultChecks } from "../../engine/run/check/fault-support.ts";
+import { doctorFaultChecks, preflightChecks } from "../../engine/run/check/preflight.ts";
+import { checkRequests } from "../../engine/run/check/trials.ts";
+import { planFor } from "../../engine/run/plan/plan.ts";
+import { type ChosenTarget, chooseTarget } from "../../engine/run/prepare/target.ts";
 import { dockerfileCheck } from "../../images/dockerfile.ts";
 import { EnvironmentError, fileInputError } from "../../schema/errors.ts";
 import { exitCodes } from "../../schema/exit-codes.ts";
@@ -6,13 +12,7 @@ import type { Experiment } from "../../schema/experiment.ts";
 import { kubeConfigOf } from "../../targets/kube-client.ts";
 import type { Check } from "../../toolchain/doctor.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
-import { withStoredOptions } from "../pulumi/find-stack.ts";
 import { readExperiment } from "../read-experiment.ts";
-import { doctorLinkFaultChecks, earlyFaultChecks } from "../stages/check/fault-support.ts";
-import { doctorFaultChecks, preflightChecks } from "../stages/check/preflight.ts";
-import { checkRequests } from "../stages/check/trials.ts";
-import { planFor } from "../stages/plan/plan.ts";
-import { type ChosenTarget, chooseTarget } from "../stages/prepare/target.ts";
 import { type CommonOptions, openSession, type Session, setOption, targetCommand } from "../terminal/session.ts";
 
 const statusLabels = {

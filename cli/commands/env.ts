@@ -1,6 +1,6 @@
 import { Command } from "commander";
+import { preparePulumi } from "../../engine/run/prepare/target.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
-import { preparePulumi } from "../stages/prepare/target.ts";
 import { type CommonOptions, openSession } from "../terminal/session.ts";
 
 /** `eval "$(orrery env)"`: sets the environment variables that the `pulumi` CLI needs to work on Orrery's stacks. */

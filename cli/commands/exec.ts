@@ -1,9 +1,15 @@
 import { PassThrough } from "node:stream";
 import { text } from "node:stream/consumers";
+import {
+  listDeployedPods,
+  type PodOptions,
+  podAddress,
+  selectContainer,
+  selectPod,
+} from "../../engine/network/cluster/deployed-pods.ts";
 import { exitCodes } from "../../schema/exit-codes.ts";
 import { podShell } from "../../schema/run/spec.ts";
 import { attachToPod, type PodStreams } from "../../targets/pod-session.ts";
-import { listDeployedPods, type PodOptions, podAddress, selectContainer, selectPod } from "../cluster/deployed-pods.ts";
 import { streamClosedSignal } from "../terminal/pipes.ts";
 import { deployedCommand, experimentOption, openSession } from "../terminal/session.ts";
 

@@ -1,17 +1,17 @@
-import { kubeConfigOf } from "../../targets/kube-client.ts";
-import { OrreryHome } from "../../toolchain/home.ts";
-import { backendUrl } from "../../toolchain/pulumi.ts";
-import { deleteLeftover, findLeftovers, type Leftover } from "../cluster/leftovers.ts";
-import { findExperiment, stackName } from "../pulumi/find-stack.ts";
-import { stackRecords } from "../pulumi/known-namespaces.ts";
-import { storedSettings } from "../pulumi/stack-file.ts";
+import { deleteLeftover, findLeftovers, type Leftover } from "../../engine/network/cluster/leftovers.ts";
+import { findExperiment, stackName } from "../../engine/network/pulumi/find-stack.ts";
+import { stackRecords } from "../../engine/network/pulumi/known-namespaces.ts";
+import { storedSettings } from "../../engine/network/pulumi/stack-file.ts";
+import { chooseTarget } from "../../engine/run/prepare/target.ts";
 import {
   abandonedStacks,
   destroyTemporaryStack,
   type TemporaryStack,
   withSlotLocks,
-} from "../slots/temporary-stacks.ts";
-import { chooseTarget } from "../stages/prepare/target.ts";
+} from "../../engine/studies/slots/temporary-stacks.ts";
+import { kubeConfigOf } from "../../targets/kube-client.ts";
+import { OrreryHome } from "../../toolchain/home.ts";
+import { backendUrl } from "../../toolchain/pulumi.ts";
 import { confirm } from "../terminal/confirm.ts";
 import { type CommonOptions, openSession, type Session, targetCommand } from "../terminal/session.ts";
 

@@ -1,6 +1,7 @@
 import { mkdir, stat, writeFile } from "node:fs/promises";
 import { join, relative } from "node:path";
 import { Command, Option } from "commander";
+import { chooseTarget } from "../../engine/run/prepare/target.ts";
 import { imageReferences } from "../../images/archives.ts";
 import { buildImages, toolsForImages } from "../../images/build.ts";
 import { writeContexts } from "../../images/contexts.ts";
@@ -20,7 +21,6 @@ import { type Architecture, hostArchitecture } from "../../toolchain/architectur
 import { dockerEngine } from "../../toolchain/docker-engine.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
 import { imageTools, resolveTools } from "../../toolchain/toolchain.ts";
-import { chooseTarget } from "../stages/prepare/target.ts";
 import { type CommonOptions, openSession, type Session, targetCommand, workOptions } from "../terminal/session.ts";
 
 interface RegistryFlags extends CommonOptions {

@@ -1,5 +1,5 @@
+import { openOrCreateStack } from "../../engine/run/prepare/stack.ts";
 import { readExperiment } from "../read-experiment.ts";
-import { openOrCreateStack } from "../stages/prepare/stack.ts";
 import { type CommonOptions, filesArgument, openSession, setOption, targetCommand } from "../terminal/session.ts";
 
 /** `orrery init <experiment>`: creates the stack and its root secret for use with the `pulumi` CLI. */

@@ -1,3 +1,5 @@
+import { findExperiment } from "../../engine/network/pulumi/find-stack.ts";
+import { chooseTarget } from "../../engine/run/prepare/target.ts";
 import { RunFailure } from "../../schema/errors.ts";
 import { kubeConfigOf } from "../../targets/kube-client.ts";
 import { runningCluster } from "../../targets/registry.ts";
@@ -5,8 +7,6 @@ import { KvClient } from "../kv/client.ts";
 import { commandNames, executeKvCommand, helpText } from "../kv/commands.ts";
 import { readCommands } from "../kv/prompt.ts";
 import { DeployedStore } from "../kv/store.ts";
-import { findExperiment } from "../pulumi/find-stack.ts";
-import { chooseTarget } from "../stages/prepare/target.ts";
 import { type CommonOptions, deployedArgumentHelp, deployedCommand, openSession } from "../terminal/session.ts";
 
 /**

@@ -5,12 +5,12 @@ import { Command, Help } from "commander";
 import { z } from "zod";
 import { allowGit, lacksGitSetting } from "../../ci/git-dependency.ts";
 import { getsReportCard, runnerProblems, workflowFiles } from "../../ci/workflow-files.ts";
+import { packageFolder } from "../../engine/network/pulumi/project.ts";
 import { fileInputError, InputError } from "../../schema/errors.ts";
 import { isStudy } from "../../schema/study/study.ts";
 import { starterSystem } from "../../schema/systems/index.ts";
 import { isInstalled, sourceRoot } from "../../toolchain/source-root.ts";
 import { type ExampleCopy, exampleCopy, exampleGroups, exampleNames, examplePath } from "../examples.ts";
-import { packageFolder } from "../pulumi/project.ts";
 import { type CommonOptions, openSession } from "../terminal/session.ts";
 
 interface NewOptions extends CommonOptions {

@@ -5,14 +5,20 @@ import { InvalidArgumentError } from "commander";
 import { findRun } from "../../analysis/results/run-folders.ts";
 import { instanceLabel, nameLabel, orreryLabelSelector } from "../../components/kubernetes/labels.ts";
 import { ports } from "../../components/observability/names.ts";
+import {
+  connectToExperiment,
+  listDeployedPods,
+  podAddress,
+  selectPod,
+  selectPort,
+} from "../../engine/network/cluster/deployed-pods.ts";
+import { forwardPort, type PodPort } from "../../engine/network/cluster/forward.ts";
+import { ingressAddress } from "../../engine/network/cluster/ingress-address.ts";
+import { isReady, readyPodsOf } from "../../engine/network/cluster/pods.ts";
 import { EnvironmentError, fileInputError } from "../../schema/errors.ts";
 import { systems } from "../../schema/systems/index.ts";
 import type { Page } from "../../schema/systems/system.ts";
 import { coreApi } from "../../targets/kube-client.ts";
-import { connectToExperiment, listDeployedPods, podAddress, selectPod, selectPort } from "../cluster/deployed-pods.ts";
-import { forwardPort, type PodPort } from "../cluster/forward.ts";
-import { ingressAddress } from "../cluster/ingress-address.ts";
-import { isReady, readyPodsOf } from "../cluster/pods.ts";
 import { openInBrowser } from "../terminal/browser.ts";
 import {
   deployedArgumentHelp,
@@ -82,7 +88,7 @@ async function openReport(run: string | undefined, options: OpenOptions, { conso
   if (run === undefined) {
     throw fileInputError("report", "no run was specified.", "Write `orrery open report <experiment>[/<run-id>]`.");
   }
-  const { judgeRun } = await import("../stages/judge/judge.ts"); // Imported lazily, because it loads slowly.
+  const { judgeRun } = await import("../../engine/run/judge/judge.ts"); // Imported lazily, because it loads slowly.
   const { reports } = await judgeRun(await findRun(resolve(options.results), run));
   console.result(reports.html, { report: reports.html });
   if (options.browser) openInBrowser(reports.html, console);

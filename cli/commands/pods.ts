@@ -1,8 +1,13 @@
 import type { KubeConfig, V1Pod } from "@kubernetes/client-node";
+import {
+  listDeployedPods,
+  type PodOptions,
+  podAddress,
+  selectPod,
+} from "../../engine/network/cluster/deployed-pods.ts";
+import { containerStatusesOf, describePod, podLines } from "../../engine/network/cluster/pod-text.ts";
 import { visibleText } from "../../schema/logs/line-matcher.ts";
 import { apiErrorText, coreApi, withClusterErrors } from "../../targets/kube-client.ts";
-import { listDeployedPods, type PodOptions, podAddress, selectPod } from "../cluster/deployed-pods.ts";
-import { containerStatusesOf, describePod, podLines } from "../cluster/pod-text.ts";
 import { deployedCommand, experimentOption, openSession, type Session } from "../terminal/session.ts";
 
 /** `orrery pods [pod]`: lists the deployed pods with their problems, or prints the logs of one. */

@@ -1,13 +1,13 @@
+import { withStoredOptions } from "../../engine/network/pulumi/find-stack.ts";
+import { describeData, planOnCluster } from "../../engine/run/plan/plan.ts";
+import { openOrCreateStack } from "../../engine/run/prepare/stack.ts";
+import { type ChosenTarget, chooseTarget } from "../../engine/run/prepare/target.ts";
 import { EnvironmentError } from "../../schema/errors.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
 import { objectName, type RenderedResource } from "../../stacks/render.ts";
 import { sampleGraph } from "../../stacks/sample.ts";
 import { targetTraits } from "../../targets/registry.ts";
-import { withStoredOptions } from "../pulumi/find-stack.ts";
 import { readExperiment } from "../read-experiment.ts";
-import { describeData, planOnCluster } from "../stages/plan/plan.ts";
-import { openOrCreateStack } from "../stages/prepare/stack.ts";
-import { type ChosenTarget, chooseTarget } from "../stages/prepare/target.ts";
 import { type DeploymentOptions, deploymentCommand, openSession } from "../terminal/session.ts";
 
 /** `orrery preview <experiment>`: shows what `up` would change. Without a cluster, it shows what `up` would create. */

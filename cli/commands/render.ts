@@ -4,6 +4,9 @@ import { dirname, join, resolve } from "node:path";
 import { Option } from "commander";
 import { imagesOf } from "../../components/images.ts";
 import { isRootSecret } from "../../components/kubernetes/identity.ts";
+import { fileConfig } from "../../engine/network/pulumi/stack-file.ts";
+import { planFor } from "../../engine/run/plan/plan.ts";
+import { chooseTarget } from "../../engine/run/prepare/target.ts";
 import { fileInputError } from "../../schema/errors.ts";
 import type { Experiment } from "../../schema/experiment.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
@@ -11,10 +14,7 @@ import { hasInitialData } from "../../schema/saved/layout.ts";
 import { kustomization, manifests, operatorStack, type SecretHandling } from "../../stacks/manifests.ts";
 import { sampleGraph } from "../../stacks/sample.ts";
 import { findImages, requireImages } from "../../targets/images.ts";
-import { fileConfig } from "../pulumi/stack-file.ts";
 import { readExperiment } from "../read-experiment.ts";
-import { planFor } from "../stages/plan/plan.ts";
-import { chooseTarget } from "../stages/prepare/target.ts";
 import {
   type CommonOptions,
   filesArgument,

@@ -5,8 +5,8 @@ import { isBaselineName, overlayOfBaseline, readBaseline } from "../../analysis/
 import type { NamedOverlay } from "../../analysis/report/charts/run-charts.ts";
 import { overlayOfRuns, type ReportFormat, reportFiles, writeIndex } from "../../analysis/report/write-reports.ts";
 import { findRun, runFolders } from "../../analysis/results/run-folders.ts";
+import { judgeRun, printVerdict } from "../../engine/run/judge/judge.ts";
 import { fileInputError } from "../../schema/errors.ts";
-import { judgeRun, printVerdict } from "../stages/judge/judge.ts";
 import { openInBrowser } from "../terminal/browser.ts";
 import { openSession, type ResultsOptions, type Session } from "../terminal/session.ts";
 

@@ -3,8 +3,8 @@ import { differencesSince } from "../../analysis/compare/compare.ts";
 import { readRunRecord, toLoadedRun } from "../../analysis/compare/runs.ts";
 import { findRun } from "../../analysis/results/run-folders.ts";
 import { readSummary } from "../../analysis/stored-summary.ts";
+import type { RunOnceOptions } from "../../engine/run/run.ts";
 import { readExperiment } from "../read-experiment.ts";
-import type { RunOnceOptions } from "../stages/run.ts";
 import { type CommonOptions, openSession, targetCommand } from "../terminal/session.ts";
 
 /** `orrery rerun <run>`: repeats the experiment of an earlier run. */
@@ -20,7 +20,7 @@ export const command = targetCommand()
     const options = { ...(await clusterOptionsOf(folder, given)), ...given };
     const loaded = await readExperiment([join(folder, "experiment.yaml")], session);
     // Pulumi and the Kubernetes client load slowly, so they are imported after the input is validated.
-    const { runOnce } = await import("../stages/run.ts");
+    const { runOnce } = await import("../../engine/run/run.ts");
     await runOnce(loaded, { ...options, results }, session, ({ analysis }) => {
       const differences = differencesSince(earlier.record, toLoadedRun(analysis).record);
       session.console.info(

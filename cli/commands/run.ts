@@ -1,5 +1,5 @@
+import type { RunOnceOptions } from "../../engine/run/run.ts";
 import { readExperiment } from "../read-experiment.ts";
-import type { RunOnceOptions } from "../stages/run.ts";
 import { deploymentCommand, freshOption, openSession } from "../terminal/session.ts";
 
 /** `orrery run <experiment>`: deploys the network, runs the workload and computes the verdict. */
@@ -12,6 +12,6 @@ export const command = deploymentCommand()
     const session = openSession(options);
     const loaded = await readExperiment(files, session, options);
     // Pulumi and the Kubernetes client load slowly; errors in the file are reported first.
-    const { runOnce } = await import("../stages/run.ts");
+    const { runOnce } = await import("../../engine/run/run.ts");
     await runOnce(loaded, options, session);
   });

@@ -2,16 +2,16 @@ import { statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { plural } from "../../analysis/report/format.ts";
 import { namespaceOf } from "../../components/names.ts";
+import { findExperiment, findStack, locateStack } from "../../engine/network/pulumi/find-stack.ts";
+import { projectFolder } from "../../engine/network/pulumi/project.ts";
+import { storedSettings } from "../../engine/network/pulumi/stack-file.ts";
+import { planOnCluster } from "../../engine/run/plan/plan.ts";
+import { chooseTarget } from "../../engine/run/prepare/target.ts";
 import { fileInputError } from "../../schema/errors.ts";
 import { loadExperiment } from "../../schema/load.ts";
 import { savedNetworkOf } from "../../schema/saved/layout.ts";
 import type { Manifest } from "../../schema/saved/manifest.ts";
 import { formatMegabytes } from "../../stacks/restore/transfer-progress.ts";
-import { findExperiment, findStack, locateStack } from "../pulumi/find-stack.ts";
-import { projectFolder } from "../pulumi/project.ts";
-import { storedSettings } from "../pulumi/stack-file.ts";
-import { planOnCluster } from "../stages/plan/plan.ts";
-import { chooseTarget } from "../stages/prepare/target.ts";
 import {
   type CommonOptions,
   deployedArgumentHelp,
@@ -41,7 +41,7 @@ export const command = deployedCommand()
         `${deployed.stack.name} started from this file, and still needs it.`,
         "Choose another name.",
       );
-    const { saveNetwork } = await import("../save/save-network.ts");
+    const { saveNetwork } = await import("../../engine/save/save-network.ts");
     printResult(path, await saveNetwork({ ...session, ...deployed, path }, options.asIs === true), session);
   });
 

@@ -1,5 +1,7 @@
 import { ApiException, type CoreV1Api } from "@kubernetes/client-node";
 import { z } from "zod";
+import { formatMemberStatuses, memberStatuses } from "../../engine/network/cluster/member-status.ts";
+import { findStack, locateStack } from "../../engine/network/pulumi/find-stack.ts";
 import { fileInputError } from "../../schema/errors.ts";
 import { withoutGroupPods } from "../../schema/network/groups.ts";
 import { sharedNodeText } from "../../schema/placement/zones.ts";
@@ -7,8 +9,6 @@ import type { Endpoint } from "../../schema/run/spec.ts";
 import { endpointSchema } from "../../schema/run/spec.ts";
 import { type AnySystem, systems } from "../../schema/systems/index.ts";
 import { coreApi, kubeConfigOf } from "../../targets/kube-client.ts";
-import { formatMemberStatuses, memberStatuses } from "../cluster/member-status.ts";
-import { findStack, locateStack } from "../pulumi/find-stack.ts";
 import { type CommonOptions, deployedArgumentHelp, deployedCommand, openSession } from "../terminal/session.ts";
 
 const outputsSchema = z.object({ namespace: z.string(), members: z.array(endpointSchema) });

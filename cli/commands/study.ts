@@ -1,8 +1,8 @@
 import { Option } from "commander";
 import type { Changes } from "../../schema/load.ts";
 import { loadStudy } from "../../schema/study/load.ts";
-import { runAndPrintStudy, type StudyCommandOptions, studyCommand } from "../studies/study-command.ts";
 import { openSession, setOption } from "../terminal/session.ts";
+import { runAndPrintStudy, type StudyCommandOptions, studyCommand } from "../terminal/study-command.ts";
 
 /** `orrery study <file>`: runs an experiment many times with different parameter values. */
 export const command = studyCommand()

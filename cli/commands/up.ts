@@ -1,5 +1,5 @@
+import type { SetUpOptions } from "../../engine/run/run.ts";
 import { readExperiment } from "../read-experiment.ts";
-import type { SetUpOptions } from "../stages/run.ts";
 import { deploymentCommand, freshOption, openSession } from "../terminal/session.ts";
 
 /** `orrery up <experiment>`: deploys the network without running the workload. */
@@ -9,8 +9,8 @@ export const command = deploymentCommand()
     const session = openSession(options);
     const loaded = await readExperiment(files, session, options);
     // Pulumi and the Kubernetes client load slowly; errors in the file are reported first.
-    const { setUp } = await import("../stages/run.ts");
-    const { deploy } = await import("../stages/deploy/deploy.ts");
+    const { setUp } = await import("../../engine/run/run.ts");
+    const { deploy } = await import("../../engine/run/deploy/deploy.ts");
     const { stack, target } = await setUp(loaded, options, session);
     await stack.configure({ run: undefined });
     await deploy({ ...session, stack, connection: target.connection, loaded });

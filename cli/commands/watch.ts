@@ -1,11 +1,11 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { createLogUpdate } from "log-update";
+import { findStack, locateStack, onlyStack } from "../../engine/network/pulumi/find-stack.ts";
+import type { ExperimentStack } from "../../engine/network/pulumi/stack.ts";
+import { storedSettings } from "../../engine/network/pulumi/stack-file.ts";
+import { type ConductorClient, createConductorClient } from "../../engine/run/load/conductor-client.ts";
 import { fileInputError, RunFailure } from "../../schema/errors.ts";
 import type { RunSpec } from "../../schema/run/spec.ts";
-import { findStack, locateStack, onlyStack } from "../pulumi/find-stack.ts";
-import type { ExperimentStack } from "../pulumi/stack.ts";
-import { storedSettings } from "../pulumi/stack-file.ts";
-import { type ConductorClient, createConductorClient } from "../stages/load/conductor-client.ts";
 import { describeLive, type LiveView, liveView, renderLive, smoothRates } from "../terminal/live.ts";
 import { streamClosedSignal } from "../terminal/pipes.ts";
 import { type CommonOptions, deployedArgumentHelp, deployedCommand, openSession } from "../terminal/session.ts";

@@ -5,20 +5,25 @@ import { isDeepStrictEqual } from "node:util";
 import type { EngineEvent } from "@pulumi/pulumi/automation/index.js";
 import { z } from "zod";
 import { costPrefix } from "../../eks/cost.ts";
-import { EnvironmentError, messageOf, RunFailure } from "../../schema/errors.ts";
-import { runTask } from "../../toolchain/progress.ts";
-import { restoreCheckpoint } from "../pulumi/checkpoint.ts";
-import { pulumiFolder } from "../pulumi/project.ts";
-import { PulumiFailure, type PulumiOptions, type PulumiSettings, runPulumi } from "../pulumi/pulumi-command.ts";
-import { pulumiFailureText } from "../pulumi/pulumi-errors.ts";
-import { resourceTracker } from "../pulumi/resource-tracker.ts";
+import { restoreCheckpoint } from "../../engine/network/pulumi/checkpoint.ts";
+import { pulumiFolder } from "../../engine/network/pulumi/project.ts";
+import {
+  PulumiFailure,
+  type PulumiOptions,
+  type PulumiSettings,
+  runPulumi,
+} from "../../engine/network/pulumi/pulumi-command.ts";
+import { pulumiFailureText } from "../../engine/network/pulumi/pulumi-errors.ts";
+import { resourceTracker } from "../../engine/network/pulumi/resource-tracker.ts";
 import {
   type LockHolder,
   lockHolders,
   parseLockHolders,
   requireStaleLock,
   runningHolders,
-} from "../pulumi/stack-locks.ts";
+} from "../../engine/network/pulumi/stack-locks.ts";
+import { EnvironmentError, messageOf, RunFailure } from "../../schema/errors.ts";
+import { runTask } from "../../toolchain/progress.ts";
 import type { Session } from "../terminal/session.ts";
 
 /** What an update would do, according to Pulumi. */

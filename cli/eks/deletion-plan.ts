@@ -1,5 +1,10 @@
 import { resourceLookups } from "../../eks/resource-lookup.ts";
-import { pendingCreationsIn, recoverState, resourcesIn, type StateResource } from "../pulumi/stack-recovery.ts";
+import {
+  pendingCreationsIn,
+  recoverState,
+  resourcesIn,
+  type StateResource,
+} from "../../engine/network/pulumi/stack-recovery.ts";
 import { placementOf, propertiesOf } from "./stack-state.ts";
 
 export interface DeletionPlan {

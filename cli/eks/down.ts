@@ -1,10 +1,10 @@
 import { callerIdentity, requireNoVolumes } from "../../eks/aws.ts";
 import { forgetPublishedImages } from "../../eks/published-images.ts";
 import { clusterTag, parseClusterSettings } from "../../eks/settings.ts";
+import { pulumiFolder } from "../../engine/network/pulumi/project.ts";
+import { isEmptyState } from "../../engine/network/pulumi/stack-recovery.ts";
+import { preparePulumi } from "../../engine/run/prepare/target.ts";
 import { EnvironmentError, fileInputError, InputError, RunFailure } from "../../schema/errors.ts";
-import { pulumiFolder } from "../pulumi/project.ts";
-import { isEmptyState } from "../pulumi/stack-recovery.ts";
-import { preparePulumi } from "../stages/prepare/target.ts";
 import type { Session } from "../terminal/session.ts";
 import { type EksOptions, requireApproval } from "./approval.ts";
 import { type ClusterStack, type ExportedState, withDetachedStack } from "./cluster-stack.ts";

@@ -1,8 +1,8 @@
 /** Reads from the state of a cluster stack where its resources are. The settings may name another place by now. */
 import { z } from "zod";
 import { clusterTag } from "../../eks/settings.ts";
+import { resourcesIn, type StateResource } from "../../engine/network/pulumi/stack-recovery.ts";
 import { tryParseJson } from "../../toolchain/exec.ts";
-import { resourcesIn, type StateResource } from "../pulumi/stack-recovery.ts";
 
 export interface ClusterLocation {
   readonly cluster: string;

@@ -10,6 +10,8 @@ import {
   nodeArchitectureOf,
   parseClusterSettings,
 } from "../../eks/settings.ts";
+import { pulumiFolder } from "../../engine/network/pulumi/project.ts";
+import { preparePulumi } from "../../engine/run/prepare/target.ts";
 import { hasContexts, readContexts, writeContexts } from "../../images/contexts.ts";
 import { imageSource } from "../../images/source.ts";
 import { type ImageName, isImageName } from "../../images/table.ts";
@@ -17,9 +19,7 @@ import { EnvironmentError, fileInputError, formatNameList } from "../../schema/e
 import type { Changes } from "../../schema/load.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
 import { runTask } from "../../toolchain/progress.ts";
-import { pulumiFolder } from "../pulumi/project.ts";
 import { readExperiment } from "../read-experiment.ts";
-import { preparePulumi } from "../stages/prepare/target.ts";
 import type { Session } from "../terminal/session.ts";
 import { type EksOptions, requireApproval } from "./approval.ts";
 import { ClusterStack, type StackPreview } from "./cluster-stack.ts";

@@ -2,14 +2,14 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { AppsV1Api, type KubeConfig } from "@kubernetes/client-node";
 import type { z } from "zod";
 import { httpPort } from "../../components/kv/kv-plan.ts";
+import { type Forwarding, forwardPort } from "../../engine/network/cluster/forward.ts";
+import { runInPod } from "../../engine/network/cluster/pod-command.ts";
+import { conductorServicePort, sendProxiedRequest } from "../../engine/network/cluster/proxied-request.ts";
 import { type MembersState, type membersRequestSchema, membersSchema } from "../../schema/actions/membership-api.ts";
 import { fileInputError, RunFailure } from "../../schema/errors.ts";
 import type { PodCommand } from "../../schema/run/spec.ts";
 import { coreApi, withClusterErrors } from "../../targets/kube-client.ts";
 import { crashCommand, pauseCommand, resumeCommand } from "../../workloads/conductor/faults/signal-scripts.ts";
-import { type Forwarding, forwardPort } from "../cluster/forward.ts";
-import { runInPod } from "../cluster/pod-command.ts";
-import { conductorServicePort, sendProxiedRequest } from "../cluster/proxied-request.ts";
 import { type Member, parseErrorMessage } from "./client.ts";
 
 const labels = "app.kubernetes.io/part-of=orrery,app.kubernetes.io/name=kv";

@@ -1,8 +1,8 @@
 import { join } from "node:path";
 import { experimentNames, uncollectedRuns } from "../../analysis/results/run-folders.ts";
 import { readSummary } from "../../analysis/stored-summary.ts";
+import { journalPath } from "../../engine/run/journal/journal.ts";
 import type { Summary } from "../../schema/results/summary.ts";
-import { journalPath } from "../journal/journal.ts";
 import { JournalReader, journalLiveness } from "./follow-journal.ts";
 import type { Links } from "./links.ts";
 import { createRenderState, type LivePageParts, noActiveRunParts, renderLiveParts } from "./live-page.ts";

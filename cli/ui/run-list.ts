@@ -12,9 +12,9 @@ import {
 } from "../../analysis/results/run-folders.ts";
 import { readStudy } from "../../analysis/study/folders.ts";
 import { type StudyOutcome, studyHeadline, studyOutcome } from "../../analysis/study/outcome.ts";
+import { journalPath } from "../../engine/run/journal/journal.ts";
 import { messageOf } from "../../schema/errors.ts";
 import { type Summary, summarySchema } from "../../schema/results/summary.ts";
-import { journalPath } from "../journal/journal.ts";
 import { journalLiveness } from "./follow-journal.ts";
 
 /** A run in the results folder. */

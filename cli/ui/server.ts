@@ -3,8 +3,8 @@ import { createServer } from "node:http";
 import { getRequestListener } from "@hono/node-server";
 import { type Context, Hono } from "hono";
 import { secureHeaders } from "hono/secure-headers";
+import { listenLocally } from "../../engine/network/cluster/listen.ts";
 import { InputError, messageOf } from "../../schema/errors.ts";
-import { listenLocally } from "../listen.ts";
 import { createLinks, type Links } from "./links.ts";
 import { createRoutes } from "./pages.ts";
 

@@ -55,7 +55,7 @@ const tokenPath = "/run/orrery/token";
 /**
  * One run of an experiment's workload: an Indexed Job whose workers start together and deliver their results to the
  * conductor. A new run id replaces these objects and nothing else. The Orrery CLI renders this component and creates
- * its objects without the Pulumi engine (cli/cluster/run-objects.ts).
+ * its objects without the Pulumi engine (engine/network/cluster/run-objects.ts).
  *
  * It creates: the run spec, the run token, a NetworkPolicy and the Job. Four objects for any number of workers.
  * Cost: per worker 0.2 cores requested, at most 2, and 512 MiB; more for long runs and many keys, see memory.ts.

@@ -2,7 +2,7 @@ import { mkdtemp, readdir, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { sendProxiedRequest } from "../../cli/cluster/proxied-request.ts";
+import { sendProxiedRequest } from "../../engine/network/cluster/proxied-request.ts";
 import { coreApi } from "../../targets/kube-client.ts";
 import { orrery, removeStack } from "../support/cli.ts";
 import { cluster } from "../support/cluster.ts";

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { BatchV1Api } from "@kubernetes/client-node";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { sendProxiedRequest } from "../../cli/cluster/proxied-request.ts";
+import { sendProxiedRequest } from "../../engine/network/cluster/proxied-request.ts";
 import { coreApi } from "../../targets/kube-client.ts";
 import { execute, orrery, removeStack } from "../support/cli.ts";
 import { cluster } from "../support/cluster.ts";

@@ -6,7 +6,7 @@ import { join, resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { KubeConfig, RbacAuthorizationV1Api } from "@kubernetes/client-node";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { createTelemetryClient } from "../../cli/stages/collect/telemetry.ts";
+import { createTelemetryClient } from "../../engine/run/collect/telemetry.ts";
 import { metricsFileSchema, tracesFileSchema } from "../../schema/results/telemetry-files.ts";
 import { orrery, removeStack } from "../support/cli.ts";
 import { cluster } from "../support/cluster.ts";

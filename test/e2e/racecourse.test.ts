@@ -5,7 +5,7 @@ import { CoreV1Api, KubeConfig, NetworkingV1Api } from "@kubernetes/client-node"
 import type { Browser } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { z } from "zod";
-import { forwardPort } from "../../cli/cluster/forward.ts";
+import { forwardPort } from "../../engine/network/cluster/forward.ts";
 import { createRpcProvider, readRaceState } from "../../nodes/racecourse/contract.ts";
 import { browser } from "../support/browser.ts";
 import { QuorumNodes } from "../support/chains/quorum-nodes.ts";

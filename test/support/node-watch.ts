@@ -1,5 +1,5 @@
 import type { V1Node, V1Pod } from "@kubernetes/client-node";
-import { NodeWatch } from "../../cli/stages/load/node-watch.ts";
+import { NodeWatch } from "../../engine/run/load/node-watch.ts";
 import { zoneLabel } from "../../schema/placement/zones.ts";
 
 export const node = (name: string, ready: object = {}): V1Node => ({

@@ -1,7 +1,7 @@
 /** Writes archives and saved networks without a cluster. */
 import { join } from "node:path";
 import type { HeaderData } from "tar";
-import { writeSavedFile } from "../../cli/save/saved-file.ts";
+import { writeSavedFile } from "../../engine/save/saved-file.ts";
 import type { Manifest, SavedVolume } from "../../schema/saved/manifest.ts";
 import { emptySample } from "../../schema/saved/sample.ts";
 import { archiveEnd, encodeHeader, inLargeChunks, paddingAfter } from "../../stacks/restore/tar-streams.ts";

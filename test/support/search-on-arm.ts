@@ -1,8 +1,8 @@
 import { writeFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { vi } from "vitest";
-import { withSupportedFaults } from "../../cli/studies/supported-faults.ts";
 import { createConsole } from "../../cli/terminal/console.ts";
+import { withSupportedFaults } from "../../engine/studies/supported-faults.ts";
 import { loadStudy } from "../../schema/study/load.ts";
 import { deployedState, fakeHome, fakePulumi } from "./stubs/fake-pulumi.ts";
 import { stubCluster, writeKubeconfig } from "./stubs/stub-cluster.ts";

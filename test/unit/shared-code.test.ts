@@ -7,7 +7,7 @@ import { systemNames } from "../../schema/systems/index.ts";
 
 /** Folders and files that are specific to one system, or that list the systems. */
 const systemSpecific = [
-  ...["cli", "components", "schema/systems", "workloads"].flatMap((folder) =>
+  ...["cli", "engine", "components", "schema/systems", "workloads"].flatMap((folder) =>
     systemNames().map((name) => `${folder}/${name}`),
   ),
   "cli/system-commands.ts",
@@ -18,7 +18,7 @@ const systemSpecific = [
   "toolchain/versions.ts",
 ];
 const shared =
-  "{analysis,checkers,ci,cli,components,eks,images,kind,local,minikube,schema,stacks,targets,workloads}/**/*.ts";
+  "{analysis,checkers,ci,cli,components,eks,engine,images,kind,local,minikube,schema,stacks,targets,workloads}/**/*.ts";
 
 test("shared code does not refer to any system by name", async () => {
   const files = globSync(shared).filter((file) => !systemSpecific.some((prefix) => file.startsWith(prefix)));

@@ -1,7 +1,7 @@
 import { readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { isEmptyState } from "../../../cli/pulumi/stack-recovery.ts";
+import { isEmptyState } from "../../../engine/network/pulumi/stack-recovery.ts";
 import { EmulatedAws, hasAwsEmulator } from "../../support/eks/emulated-aws.ts";
 import { region } from "../../support/eks/stub-resources.ts";
 import { requiredOptions, StubbedProject } from "../../support/eks/stubbed-project.ts";

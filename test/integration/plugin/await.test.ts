@@ -1,8 +1,8 @@
 import * as k8s from "@pulumi/kubernetes";
 import type { CustomResourceOptions } from "@pulumi/pulumi";
 import { expect, it } from "vitest";
-import { isReady } from "../../../cli/cluster/pods.ts";
 import { awaitedRollout } from "../../../components/kubernetes/await.ts";
+import { isReady } from "../../../engine/network/cluster/pods.ts";
 import { conformance, type TestStack, type TestTarget } from "./harness.ts";
 
 const idleCommand = ["sh", "-c", "trap 'exit 0' TERM; while :; do sleep 1; done"];

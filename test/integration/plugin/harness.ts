@@ -16,8 +16,8 @@ import {
   type UpResult,
 } from "@pulumi/pulumi/automation/index.js";
 import { afterAll, beforeAll, describe } from "vitest";
-import { lockHolders } from "../../../cli/pulumi/stack-locks.ts";
-import { recoverState, withFieldManagers } from "../../../cli/pulumi/stack-recovery.ts";
+import { lockHolders } from "../../../engine/network/pulumi/stack-locks.ts";
+import { recoverState, withFieldManagers } from "../../../engine/network/pulumi/stack-recovery.ts";
 import { cluster } from "../../support/cluster.ts";
 
 /** The cluster of this test run. */

@@ -1,6 +1,6 @@
 import * as k8s from "@pulumi/kubernetes";
 import { expect, it } from "vitest";
-import { runningHolders } from "../../../cli/pulumi/stack-locks.ts";
+import { runningHolders } from "../../../engine/network/pulumi/stack-locks.ts";
 import { conformance, type TestStack } from "./harness.ts";
 
 conformance("a killed update", (fixture) => {

@@ -2,9 +2,9 @@ import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { beforeEach, expect, onTestFinished, test } from "vitest";
 import { stringify } from "yaml";
-import { fileConfig } from "../../../cli/pulumi/stack-file.ts";
 import { readExperiment } from "../../../cli/read-experiment.ts";
 import { createConsole } from "../../../cli/terminal/console.ts";
+import { fileConfig } from "../../../engine/network/pulumi/stack-file.ts";
 import { deployedState, fakeHome, fakePulumi } from "../../support/stubs/fake-pulumi.ts";
 
 /** As in Keramik, a Network is deployed first, and Simulations that refer to its namespace then run on it. */

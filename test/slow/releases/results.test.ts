@@ -8,7 +8,7 @@ import { z } from "zod";
 import { readBaseline } from "../../../analysis/compare/baseline.ts";
 import { requireComparable } from "../../../analysis/compare/compare.ts";
 import { readRunRecord } from "../../../analysis/compare/runs.ts";
-import { judgeRun } from "../../../cli/stages/judge/judge.ts";
+import { judgeRun } from "../../../engine/run/judge/judge.ts";
 import { recordedPath, releases } from "../../support/releases.ts";
 
 const summarySchema = z.looseObject({

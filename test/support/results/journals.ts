@@ -1,6 +1,6 @@
 import { appendFile, mkdir, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { journalPath } from "../../../cli/journal/journal.ts";
+import { journalPath } from "../../../engine/run/journal/journal.ts";
 import { type JournalLine, journalVersion } from "../../../schema/results/journal.ts";
 import type { RunStatus } from "../../../schema/run/conductor-api.ts";
 import type { FaultEvidence, RunSpec } from "../../../schema/run/spec.ts";

@@ -1,5 +1,5 @@
-import type { StudyRunner, StudyStep } from "../../../cli/studies/recorded-runs.ts";
-import { newStudyRecord, runStudy } from "../../../cli/studies/study.ts";
+import type { StudyRunner, StudyStep } from "../../../engine/studies/recorded-runs.ts";
+import { newStudyRecord, runStudy } from "../../../engine/studies/study.ts";
 import { loadStudy } from "../../../schema/study/load.ts";
 import type { StudyRecord, StudyRun } from "../../../schema/study/record.ts";
 import { logNormal, uniformRandom } from "../random.ts";

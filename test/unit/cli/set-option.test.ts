@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { commandGroups, loadCommand } from "../../../cli/command-list.ts";
-import { findExperiment } from "../../../cli/pulumi/find-stack.ts";
+import { findExperiment } from "../../../engine/network/pulumi/find-stack.ts";
 
 const commandsWithExperiment = Object.values(commandGroups)
   .flatMap(Object.keys)

@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { ExperimentStack } from "../../../../cli/pulumi/stack.ts";
+import { ExperimentStack } from "../../../../engine/network/pulumi/stack.ts";
 import { fakeHome } from "../../../support/stubs/fake-pulumi.ts";
 import { writeProgram } from "../../../support/toolchain.ts";
 

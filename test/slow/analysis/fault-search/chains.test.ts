@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { baseExperiment, quietMsOf, reproducerObjectives } from "../../../../analysis/fault-search/base-experiment.ts";
 import { type FaultSchedule, scheduleSettings, writtenFault } from "../../../../analysis/fault-search/schedule.ts";
 import { FaultSearch } from "../../../../analysis/fault-search/search.ts";
-import { deploymentKeyOf } from "../../../../cli/slots/stack-runs.ts";
+import { deploymentKeyOf } from "../../../../engine/studies/slots/stack-runs.ts";
 import { experimentLoader, loadExperiment } from "../../../../schema/load.ts";
 import { faultChoices } from "../../../../schema/study/fault-choices.ts";
 import { twinPartitions } from "../../../../schema/study/twin-partitions.ts";

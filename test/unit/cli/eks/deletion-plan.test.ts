@@ -2,8 +2,8 @@ import { describe, expect, test } from "vitest";
 import { clusterGraph } from "../../../../ci/cluster-stack.ts";
 import { planDeletion } from "../../../../cli/eks/deletion-plan.ts";
 import { locationsIn } from "../../../../cli/eks/stack-state.ts";
-import { resourcesIn } from "../../../../cli/pulumi/stack-recovery.ts";
 import { resourceLookups } from "../../../../eks/resource-lookup.ts";
+import { resourcesIn } from "../../../../engine/network/pulumi/stack-recovery.ts";
 
 const defaultTags = { tags: { "orrery.dev/cluster": "new" } };
 const provider = { urn: "aws", id: "1", type: "pulumi:providers:aws", inputs: { region: "us-east-2", defaultTags } };

@@ -1,6 +1,6 @@
 import { rm, writeFile } from "node:fs/promises";
 import { expect, onTestFinished, test } from "vitest";
-import { storedSettings } from "../../../../cli/pulumi/stack-file.ts";
+import { storedSettings } from "../../../../engine/network/pulumi/stack-file.ts";
 import { InputError } from "../../../../schema/errors.ts";
 import { parseYaml, yamlValue } from "../../../../schema/files/parse-yaml.ts";
 import { parseExperiment } from "../../../../schema/load.ts";

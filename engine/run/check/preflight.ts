@@ -1,0 +1,185 @@
+import type { KubeConfig } from "@kubernetes/client-node";
+import type { Console } from "../../../cli/terminal/console.ts";
+import type { ClusterTarget, TargetConnection, TargetTraits } from "../../../components/cluster-target.ts";
+import { agentNamespaceOf, namespaceOf } from "../../../components/names.ts";
+import type { DeploymentPlan } from "../../../components/plan.ts";
+import { chaosMeshRole } from "../../../components/workload/chaos-mesh.ts";
+import { agentObjects } from "../../../components/workload/fault-agents.ts";
+import { changesLinks, changesNodes, faultsNeed, hasAgentMemberFaults } from "../../../components/workload/run-spec.ts";
+import { peakMemberCount } from "../../../schema/actions/actions.ts";
+import { versionsOf } from "../../../schema/actions/upgrades.ts";
+import { EnvironmentError } from "../../../schema/errors.ts";
+import type { Experiment } from "../../../schema/experiment.ts";
+import { tolerationsOf } from "../../../schema/placement/declared-zones.ts";
+import { systemOf } from "../../../schema/systems/index.ts";
+import { sampleGraph } from "../../../stacks/sample.ts";
+import { findImages } from "../../../targets/images.ts";
+import { coreApi, kubeConfigOf, withClusterErrors } from "../../../targets/kube-client.ts";
+import { capacityChecks } from "../../../targets/preflight/capacity-checks.ts";
+import { freeCapacityOf } from "../../../targets/preflight/free-capacity.ts";
+import { architectureCheckName, imageArchitectureChecks } from "../../../targets/preflight/image-architectures.ts";
+import { chaosMeshCheck, linkAgentCheck, memberAgentCheck } from "../../../targets/preflight/link-access.ts";
+import { nameCheck } from "../../../targets/preflight/name-check.ts";
+import { nodeChecks } from "../../../targets/preflight/node-checks.ts";
+import { resourceRequirementsOf } from "../../../targets/preflight/resource-requirements.ts";
+import { powerFaultCheck } from "../../../targets/preflight/volume-file-systems.ts";
+import { targetTraits } from "../../../targets/registry.ts";
+import type { Check } from "../../../toolchain/doctor.ts";
+import { type ChosenTarget, defaultTarget } from "../prepare/target.ts";
+import { earlyFaultChecks, linkFaultChecks } from "./fault-support.ts";
+
+/**
+ * Runs the preflight checks for an experiment. These include comparing the resource requests of its network and drivers
+ * with the cluster's free capacity.
+ */
+export async function preflightChecks(
+  chosen: ChosenTarget,
+  connection: TargetConnection,
+  { experiment, traits, images: names }: DeploymentPlan,
+): Promise<Check[]> {
+  const { images, missing } = await findImages(chosen.module, chosen.settings, names);
+  const graph = await peakGraph({ experiment, traits }, images);
+  const config = kubeConfigOf(connection);
+  const namespace = namespaceOf(experiment.name);
+  const free = await freeCapacityOf(config, [namespace, agentNamespaceOf(namespace)], tolerationsOf(experiment));
+  const { items: nodes } = await withClusterErrors(config, () => coreApi(config).listNode());
+  const needs = resourceRequirementsOf(graph);
+  // Images for upgrades appear only in `names`.
+  const allImages = [...new Set([...needs.images, ...names.map(images)])];
+  const checks = [
+    ...capacityChecks(needs, free, clusterFlags(chosen), chosen.settings.options.autoscaling === "true"),
+    await nameCheck(config, graph, experiment.name),
+    ...(await secretChecks(config, experiment)),
+    ...(changesLinks(experiment) ? [await linkCheck(traits, config, experiment.name, images)] : []),
+    ...nodeChecks(experiment, { version: free.version, nodes }),
+    ...(await imageArchitectureChecks(experiment, allImages, { nodes, isLocal: chosen.module.takesImages })),
+    ...(hasAgentMemberFaults(experiment)
+      ? [await memberAgentCheck(config, agentObjects(namespace, images, changesNodes(experiment)))]
+      : []),
+    ...(faultsNeed(experiment, "own-file-system")
+      ? [await powerFaultCheck(config, { namespace, storageClass: traits.storageClass })]
+      : []),
+  ];
+  if (missing === undefined) return checks;
+  return checks.map((check) => (check.name === "images" ? { ...check, found: missing.what, fix: missing.fix } : check));
+}
+
+/** Returns the command-line options that select the same cluster in another command, each with a leading space. */
+function clusterFlags({ name, settings: { context } }: ChosenTarget): string {
+  if (name === "context") return ` --context ${context}`;
+  return name === defaultTarget().name ? "" : ` --target ${name}`;
+}
+
+/**
+ * Checks that a cluster allows link faults between pods.
+ *
+ * @param images Resolves the fault agent's image, which admission policies may inspect
+ */
+async function linkCheck(
+  { networkFaults }: Pick<TargetTraits, "networkFaults">,
+  config: KubeConfig,
+  experiment: string,
+  images: ClusterTarget["images"],
+): Promise<Check> {
+  const namespace = namespaceOf(experiment);
+  return networkFaults === "chaos-mesh"
+    ? await chaosMeshCheck(config, chaosMeshRole(namespace))
+    : await linkAgentCheck(config, agentObjects(namespace, images));
+}
+
+/**
+ * Checks whether a cluster supports link faults and power failures, for `orrery doctor`. Failures become warnings,
+ * because the user may not need these faults.
+ */
+export async function doctorFaultChecks(
+  { name, settings }: ChosenTarget,
+  connection: TargetConnection,
+): Promise<Check[]> {
+  const traits = await targetTraits(name, settings.options);
+  const config = kubeConfigOf(connection);
+  const checks = await Promise.all([
+    linkCheck(traits, config, "doctor", (image) => `orrery.dev/${image}:sample`),
+    powerFaultCheck(config, { namespace: namespaceOf("doctor"), storageClass: traits.storageClass }),
+  ]);
+  return checks.map((check) => (check.status === "fail" ? { ...check, status: "warn" } : check));
+}
+
+/** Returns the resources of a run at the time when it has the most members. */
+export const peakGraph = (
+  { experiment, traits }: Pick<DeploymentPlan, "experiment" | "traits">,
+  images: ClusterTarget["images"],
+) => sampleGraph(withPeakMembers(experiment), { run: "sample", target: { ...traits, images } });
+
+/** Returns the experiment resized to the largest member count that it reaches during a run. */
+function withPeakMembers(experiment: Experiment): Experiment {
+  const { network, actions } = experiment;
+  const { members, resizable } = systemOf(network);
+  const peakMembers = peakMemberCount(members(network), actions);
+  return { ...experiment, network: resizable?.to(network, peakMembers) ?? network } as Experiment;
+}
+
+/** Checks that the Secrets which a network reads exist and have the expected contents. */
+export async function secretChecks(config: KubeConfig, experiment: Experiment): Promise<Check[]> {
+  const all = versionsOf(experiment).flatMap((network) => systemOf(network).secrets?.(network) ?? []);
+  const needed = [...new Map(all.map((one) => [`${one.setting} ${one.path}`, one])).values()];
+  const checks = needed.map(async ({ setting, path, holds, isUsable }): Promise<Check> => {
+    const [namespace = "", name = ""] = path.split("/");
+    const { items } = await withClusterErrors(config, () =>
+      coreApi(config).listNamespacedSecret({ namespace, fieldSelector: `metadata.name=${name}` }),
+    );
+    const usable = isUsable(items[0]?.data ?? {});
+    return {
+      name: `secret ${path}`,
+      status: usable ? "ok" : "fail",
+      found: items.length === 0 ? "none" : usable ? "a key" : "other content",
+      needed: holds,
+      fix: usable ? "" : `Create the Secret, or omit network.${setting}.`,
+    };
+  });
+  return await Promise.all(checks);
+}
+
+/**
+ * Runs the preflight checks before anything is changed.
+ *
+ * @throws EnvironmentError that lists the failed checks
+ */
+export async function requirePreflight(
+  chosen: ChosenTarget,
+  connection: TargetConnection,
+  plan: DeploymentPlan,
+  console: Pick<Console, "warn">,
+): Promise<void> {
+  const checks = await preflightChecks(chosen, connection, plan);
+  for (const { name, status, found, needed } of checks) {
+    if (name === architectureCheckName && status === "warn") console.warn(`${found}; needed: ${needed}`);
+  }
+  const cluster = `context "${connection.context}"`;
+  requirePassed(checks, plan.experiment, cluster);
+  const linkChecks = await linkFaultChecks(chosen, connection, plan.experiment);
+  requirePassed(linkChecks, plan.experiment, cluster);
+  for (const { name, status, found } of linkChecks) {
+    if (status === "warn") console.warn(`${name}: ${found}`);
+  }
+}
+
+/**
+ * Rejects faults that the target does not support, before its cluster is created or an image is built.
+ *
+ * @throws EnvironmentError
+ */
+export async function requireSupportedFaults(
+  chosen: ChosenTarget,
+  running: TargetConnection | undefined,
+  experiment: Experiment,
+): Promise<void> {
+  const cluster = running === undefined ? `target ${chosen.name}` : `context "${running.context}"`;
+  requirePassed(await earlyFaultChecks(chosen, running, experiment), experiment, cluster);
+}
+
+function requirePassed(checks: readonly Check[], { name }: Experiment, cluster: string): void {
+  const failed = checks.filter((check) => check.status === "fail");
+  if (failed.length === 0) return;
+  const lines = failed.map((check) => `${check.name}: ${check.found}; needed: ${check.needed}. ${check.fix}`);
+  throw new EnvironmentError(`${name} failed the preflight checks for ${cluster}.`, lines.join("\n  "));
+}

@@ -1,0 +1,90 @@
+import { join } from "node:path";
+import { ApiException } from "@kubernetes/client-node";
+import { writeAtomically } from "../../../analysis/write-atomically.ts";
+import { namespaceOf } from "../../../components/names.ts";
+import { messageOf } from "../../../schema/errors.ts";
+import { logFile, needsLogs } from "../../../schema/logs/log-format.ts";
+import type { NodeObservations } from "../../../schema/results/node-incidents.ts";
+import type { RunStatus } from "../../../schema/run/conductor-api.ts";
+import { coreApi, kubeConfigOf } from "../../../targets/kube-client.ts";
+import { retryClusterRequest } from "../../network/cluster/retry.ts";
+import { resultsName } from "../../studies/slots/slot-names.ts";
+import { savedProjectCommit } from "../journal/project-commit.ts";
+import type { ConductorClient } from "../load/conductor-client.ts";
+import { type RunRequest, retryOptions } from "../request.ts";
+import { locateConnectorExceptions } from "./connector-locations.ts";
+import { describeEnvironment } from "./environment.ts";
+import { type FileFilter, isMemberOutput, keyRedactor, readKeys } from "./redact.ts";
+import { collectTelemetryFiles, createTelemetryClient } from "./telemetry.ts";
+
+export interface CollectedRun {
+  readonly folder: string;
+  /** The filter that later downloads of the run must also pass. */
+  readonly filter: FileFilter;
+}
+
+/** Downloads the results, metrics and traces of a completed run. */
+export async function collect(
+  request: RunRequest,
+  conductor: ConductorClient,
+  completed: RunStatus,
+  nodes: NodeObservations,
+): Promise<CollectedRun> {
+  const { loaded, run, console } = request;
+  const kubeconfig = kubeConfigOf(request.target.connection);
+  const namespace = namespaceOf(loaded.experiment.name);
+  const folder = join(request.results, resultsName(loaded), run);
+  const retry = retryOptions(request);
+  // Use the workers' finish times rather than the current time, because a run can be collected long after it ended.
+  const endMs = Math.max(...completed.workers.map(({ doneAtMs }) => doneAtMs ?? completed.nowMs));
+  const window = { fromMs: completed.startAtMs ?? completed.nowMs, toMs: endMs };
+  const cluster = await retryClusterRequest(
+    () => describeEnvironment(kubeconfig, namespace, request.target, { ...window, ...nodes }),
+    retry,
+  );
+  const environment = {
+    ...cluster,
+    commit: await savedProjectCommit(request),
+    deployedAs: loaded.slot && loaded.experiment.name,
+    networksBeside: request.networksBeside?.() || undefined,
+  };
+  const observed = await collectTelemetryFiles(
+    createTelemetryClient(kubeconfig, namespace),
+    loaded.experiment,
+    { run, window },
+    console.warn,
+  );
+  const described = { "environment.json": jsonText(environment) };
+  const filter = await createFileFilter(request);
+  await conductor.collect(folder, { "experiment.yaml": loaded.source, ...described, ...observed }, retry, filter);
+  const connectorLocations = await locateConnectorExceptions(folder, loaded.experiment).catch((error: unknown) => {
+    console.warn(`cannot find the source lines of the connector's exceptions: ${messageOf(error)}`);
+  });
+  if (connectorLocations !== undefined) {
+    await writeAtomically(join(folder, "environment.json"), jsonText({ ...environment, connectorLocations }));
+  }
+  return { folder, filter };
+}
+
+/** Returns the filter that keeps Orrery's keys out of the run folder. */
+async function createFileFilter(request: RunRequest): Promise<FileFilter> {
+  const { experiment, source } = request.loaded;
+  const api = coreApi(kubeConfigOf(request.target.connection));
+  try {
+    const keys = await retryClusterRequest(() => readKeys(api, namespaceOf(experiment.name)), retryOptions(request));
+    // A key in the experiment file is public, and a log objective may look for it.
+    return keyRedactor(keys.filter((key) => !source.includes(key)));
+  } catch (error) {
+    if (!(error instanceof ApiException && error.code === 403)) throw error;
+    const keepsLogs = needsLogs(experiment);
+    const result = keepsLogs
+      ? "The logs are saved unchanged, and captures are not saved"
+      : "Logs and captures are not saved";
+    request.console.warn(
+      `you may not list the namespace's Secrets, so their keys cannot be removed from the members' output. ${result}`,
+    );
+    return (path, body) => (!isMemberOutput(path) || (keepsLogs && path === logFile) ? body : undefined);
+  }
+}
+
+const jsonText = (value: unknown): string => `${JSON.stringify(value, null, 2)}\n`;

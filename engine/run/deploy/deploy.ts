@@ -1,0 +1,127 @@
+import { setTimeout as delay } from "node:timers/promises";
+import { AppsV1Api } from "@kubernetes/client-node";
+import type { Session } from "../../../cli/terminal/session.ts";
+import type { TargetConnection } from "../../../components/cluster-target.ts";
+import { namespaceOf } from "../../../components/names.ts";
+import type { LoadedExperiment } from "../../../schema/load.ts";
+import { apiErrorText, coreApi, kubeConfigOf } from "../../../targets/kube-client.ts";
+import { runInPod } from "../../network/cluster/pod-command.ts";
+import type { ExperimentStack } from "../../network/pulumi/stack.ts";
+import { createDeploymentPoller } from "./deployment-watch.ts";
+import { failedSetupText } from "./failed-setup.ts";
+import { failingProgramText, type ProgramAccess } from "./failing-program.ts";
+import { createMemberReplacer } from "./outdated-members.ts";
+import { refusedImageText } from "./refused-image.ts";
+import { StartupFailure } from "./startup-failure.ts";
+
+const pollMs = 2_000;
+/** A single failed poll is normal, for example if a pod disappears between two requests. */
+const errorsBeforeWarning = 2;
+
+/** Inputs of {@link deploy}. */
+export interface Deployment extends Session {
+  readonly stack: Pick<ExperimentStack, "up">;
+  readonly connection: TargetConnection;
+  readonly loaded: LoadedExperiment;
+}
+
+/** Deploys a network, without a run. */
+export async function deploy(deployment: Deployment): Promise<void> {
+  const { stack, connection, loaded } = deployment;
+  const never = new AbortController().signal;
+  await withStartupWatch(deployment, never, (signals, images) => stack.up(connection, loaded, signals, images));
+}
+
+/**
+ * Reports the progress of pods while `work` starts them. Pulumi would wait ten minutes for a missing image or a crashing
+ * program, so it is stopped as soon as the failure is certain. The next update resumes from there.
+ *
+ * @param started Aborted when the load starts, which ends the monitoring of pod startup
+ * @throws StartupFailure that names the image or includes the program's last log lines
+ */
+export async function withStartupWatch(
+  deployment: Deployment,
+  started: AbortSignal,
+  work: (signals: Session["signals"], images: Set<string>) => Promise<void>,
+): Promise<void> {
+  const { loaded, signals } = deployment;
+  const startedAtMs = Date.now();
+  const images = new Set<string>(); // Filled with the images being deployed as the update progresses.
+  const ended = new AbortController();
+  const startupFailure = new AbortController();
+  const watching = superviseStartup(deployment, images, AbortSignal.any([started, ended.signal])).then((failure) => {
+    // A second interrupt would end pulumi before it has written its state.
+    if (failure !== undefined && !signals.command.aborted) startupFailure.abort(new StartupFailure(failure));
+  });
+  const children = AbortSignal.any([signals.children, startupFailure.signal]);
+  try {
+    await work({ ...signals, children }, images);
+  } catch (error) {
+    const reason = startupFailure.signal.aborted ? startupFailure.signal.reason : error;
+    const hasJobs = ["setup", "afterStart"].some((field) => field in loaded.experiment.network);
+    if (signals.command.aborted || !hasJobs) throw reason;
+    const { core, namespace, access } = clusterOf(deployment);
+    // Ignore this error, because `reason` already reports the cause.
+    const { items } = await core.listNamespacedPod({ namespace }).catch(() => ({ items: [] }));
+    const failure = await failedSetupText(access, items, startedAtMs);
+    throw failure === undefined ? reason : new StartupFailure(failure);
+  } finally {
+    ended.abort();
+    await watching;
+  }
+}
+
+function clusterOf({ connection, loaded }: Deployment) {
+  const config = kubeConfigOf(connection);
+  const core = coreApi(config);
+  const apps = config.makeApiClient(AppsV1Api);
+  const namespace = namespaceOf(loaded.experiment.name);
+  const access: ProgramAccess = {
+    log: (request) => core.readNamespacedPodLog(request),
+    run: (pod, command) => runInPod(config, { namespace, pod }, command),
+  };
+  return { core, apps, namespace, access };
+}
+
+/**
+ * Reports pod progress and replaces stuck members of an earlier revision, until `stop` is aborted.
+ *
+ * @returns the reason if a pod can never start
+ */
+async function superviseStartup(
+  deployment: Deployment,
+  images: ReadonlySet<string>,
+  stop: AbortSignal,
+): Promise<string | undefined> {
+  const { console, connection } = deployment;
+  const { core, apps, namespace, access } = clusterOf(deployment);
+  const poll = createDeploymentPoller(core, namespace, console, access);
+  const replaceOutdated = createMemberReplacer({ core, apps }, namespace, console);
+  const supervise = async () => {
+    const snapshot = await poll();
+    const pods = await replaceOutdated(snapshot);
+    return (
+      refusedImageText(pods, snapshot.warnings, images, connection.name) ??
+      (await failingProgramText(access, { ...snapshot, pods }, images))
+    );
+  };
+  let consecutiveErrors = 0;
+  while (!stop.aborted) {
+    const pollStartMs = performance.now();
+    try {
+      const failure = await supervise();
+      if (failure !== undefined) return failure;
+      consecutiveErrors = 0;
+    } catch (error) {
+      // The deployment does not depend on this loop, and Pulumi fails by itself if the cluster stays unreachable.
+      consecutiveErrors += 1;
+      if (consecutiveErrors === errorsBeforeWarning) {
+        console.warn(`cannot check the pods in namespace ${namespace}; still trying: ${apiErrorText(error)}`);
+      }
+    }
+    // Back off after slow responses, because listing a large network is expensive.
+    const pauseMs = Math.max(pollMs, Math.min(10_000, 5 * (performance.now() - pollStartMs)));
+    await delay(pauseMs, undefined, { signal: stop }).catch(() => undefined); // an abort ends the loop
+  }
+  return undefined;
+}

@@ -1,0 +1,159 @@
+/** Saves a deployed network to a file. See docs/decisions/0048-saved-networks.md. */
+
+import { allFinished } from "../../analysis/all-finished.ts";
+import type { Session } from "../../cli/terminal/session.ts";
+import type { TargetConnection } from "../../components/cluster-target.ts";
+import { namespaceOf } from "../../components/names.ts";
+import { EnvironmentError, fileInputError, formatNameList, messageOf } from "../../schema/errors.ts";
+import type { Experiment } from "../../schema/experiment.ts";
+import { layoutOf, savedNetworkOf } from "../../schema/saved/layout.ts";
+import { type Manifest, type SavedVolume, volumeFolderOf } from "../../schema/saved/manifest.ts";
+import { fixedAddressesFix, fixedAddressesRule, whyNotSavable } from "../../schema/saved/problems.ts";
+import { emptySample, type SavedSample } from "../../schema/saved/sample.ts";
+import { TransferProgress } from "../../stacks/restore/transfer-progress.ts";
+import { VolumeEntries } from "../../stacks/restore/volume-entries.ts";
+import { coreApi, kubeConfigOf } from "../../targets/kube-client.ts";
+import { isReady } from "../network/cluster/pods.ts";
+import { hasUpgradedMembers } from "../network/pulumi/namespaces.ts";
+import { RunLock } from "../network/pulumi/run-lock.ts";
+import type { ExperimentStack } from "../network/pulumi/stack.ts";
+import { connectToConductor } from "./conductor-requests.ts";
+import { type DeployedNetwork, findSavedPods, readNetworkObjects } from "./network-state.ts";
+import { type AppendArchive, type SavedContent, writeSavedFile } from "./saved-file.ts";
+import { waitForRestart, whilePaused, whileStopped } from "./stop-members.ts";
+import { programsOf, readVolume, startReader, type VolumeReader } from "./volume-reader.ts";
+
+export interface SaveRequest extends Session {
+  readonly experiment: Experiment;
+  readonly stack: ExperimentStack;
+  readonly connection: TargetConnection;
+  readonly path: string;
+}
+
+/** Receives the reason why a file could not be used in `network.from`. */
+type OnUnusable = (rule: string, fix: string) => void;
+
+/** On the same machine, the lock of a killed command ends at once. */
+const lockLimitMs = 3_600_000;
+
+/** Saves a network that no run is using. With `isAsIs`, the members are paused instead of stopped. */
+export async function saveNetwork(request: SaveRequest, isAsIs: boolean): Promise<Manifest> {
+  const network = deployedNetworkOf(request);
+  const lock = new RunLock(coreApi(network.config), network.namespace);
+  const hadFailedRun = await lock.isAbandoned();
+  await lock.release();
+  await lock.acquire("`orrery save`", lockLimitMs);
+  try {
+    return await (isAsIs ? captureNetwork(request) : saveStoppedNetwork(request, network));
+  } finally {
+    await (hadFailedRun ? lock.abandon() : lock.release());
+  }
+}
+
+/** Stops the members cleanly, saves the network, and waits until it has continued. */
+async function saveStoppedNetwork(request: SaveRequest, network: DeployedNetwork): Promise<Manifest> {
+  const { stack, path, console, signals } = request;
+  const refuse: OnUnusable = (rule, fix) => {
+    throw new EnvironmentError(`${stack.name} was not saved, because it could not be restored: ${rule}`, fix);
+  };
+  const pods = await findSavedPods(network);
+  const unready = pods.filter(({ object }) => !isReady(object)).map(({ pod }) => pod);
+  if (unready.length > 0)
+    throw new EnvironmentError(
+      `${stack.name} cannot be stopped cleanly; not ready: ${formatNameList(unready)}.`,
+      "Wait for these pods, or add --as-is to save a damaged network.",
+    );
+  const contentWith = await describeNetwork(request, network, refuse);
+  const conductor = await connectToConductor(network, stack, signals.command);
+  const manifest = await writeSavedFile(path, async (append) => {
+    console.info("reading a sample of the data");
+    const sample = await conductor.readSample();
+    const readers = await allFinished(pods.map((pod) => startReader(pod, signals.command)));
+    return await whileStopped(pods, conductor.renewLease, request, async (isClean) =>
+      contentWith({ sample, isClean, volumes: await copyVolumes(readers, append, request, refuse) }),
+    );
+  });
+  console.info(`${path} is complete; waiting for the members to start again`);
+  await waitForRestart(pods, signals.command);
+  return manifest;
+}
+
+/** Saves a network as it is. Its data is evidence, so the file is written even if it has no sample or cannot be restored. */
+export async function captureNetwork(request: SaveRequest): Promise<Manifest> {
+  const { stack, path, console, signals } = request;
+  const network = deployedNetworkOf(request);
+  const warn: OnUnusable = (rule) => console.warn(`tar can open ${path}, but network.from will refuse it: ${rule}`);
+  const pods = await findSavedPods(network);
+  const contentWith = await describeNetwork(request, network, warn);
+  const conductor = await connectToConductor(network, stack, signals.command);
+  return await writeSavedFile(path, async (append) => {
+    console.info("reading a sample of the data");
+    const sample = await conductor.readSample().catch((error: unknown): SavedSample => {
+      signals.command.throwIfAborted();
+      console.warn(`the file gets no sample of the data: ${messageOf(error)}`);
+      return emptySample;
+    });
+    const readers = await allFinished(pods.map((pod) => startReader(pod, signals.command)));
+    const volumes = await whilePaused(readers, signals.command, () => copyVolumes(readers, append, request, warn));
+    return contentWith({ sample, isClean: false, volumes });
+  });
+}
+
+function deployedNetworkOf({ experiment, connection, stack }: SaveRequest): DeployedNetwork {
+  const layout = layoutOf(experiment.network);
+  const rule = whyNotSavable(experiment.network);
+  if (layout === undefined || rule !== undefined) throw fileInputError(stack.name, String(rule));
+  return { config: kubeConfigOf(connection), namespace: namespaceOf(experiment.name), experiment, layout };
+}
+
+/** Reads the network's objects, and returns a function that adds them to the data. */
+async function describeNetwork(
+  { experiment, stack, connection }: SaveRequest,
+  network: DeployedNetwork,
+  onUnusable: OnUnusable,
+) {
+  const { secrets, hadOneWayUpgrade, ...objects } = await readNetworkObjects(network);
+  if (objects.hasFixedAddresses) onUnusable(fixedAddressesRule, fixedAddressesFix);
+  const { manifest: origin, keys } = savedNetworkOf(experiment.network) ?? {};
+  const rootSecret = keys?.rootSecret ?? (await stack.rootSecret());
+  const wasUpgraded =
+    origin?.wasUpgraded || hadOneWayUpgrade || (await hasUpgradedMembers(connection, network.namespace));
+  return (data: Pick<Manifest, "sample" | "isClean" | "volumes">): SavedContent => ({
+    keys: { rootSecret, secrets },
+    manifest: {
+      system: experiment.network.system,
+      names: [...(origin?.names.filter((name) => name !== experiment.name) ?? []), experiment.name],
+      savedAt: new Date().toISOString().replace(/\.\d+/, ""),
+      generation: (origin?.generation ?? 0) + 1,
+      genesis: origin?.genesis ?? network.layout.genesis,
+      wasUpgraded,
+      ...objects,
+      ...data,
+    },
+  });
+}
+
+async function copyVolumes(
+  readers: readonly VolumeReader[],
+  append: AppendArchive,
+  { console, signals }: Session,
+  onUnusable: OnUnusable,
+): Promise<SavedVolume[]> {
+  const progress = new TransferProgress("copying the volumes", { report: console.info, signal: signals.command });
+  const volumes: SavedVolume[] = [];
+  for (const reader of readers) {
+    const { pod, set, ordinal, object } = reader;
+    const entries = new VolumeEntries({ folder: volumeFolderOf(pod), mountPaths: set.mountPaths });
+    const frame = await append(progress.count(readVolume(reader, entries, signals.command)));
+    const { problem, files, diskBytes } = entries;
+    if (problem !== undefined) onUnusable(`${problem}.`, `Change or remove that entry with \`orrery exec ${pod}\`.`);
+    const images = programsOf(reader).map(({ name, image = "" }) => ({
+      container: name,
+      image,
+      digest: object.status?.containerStatuses?.find((status) => status.name === name)?.imageID || undefined,
+    }));
+    volumes.push({ pod, section: set.section, ordinal, images, files, diskBytes, frame });
+  }
+  progress.finish();
+  return volumes;
+}

@@ -1,0 +1,53 @@
+/** Measures the CPU that the pods of a run use. The kubelets report it, so the cluster needs no metrics server. */
+import { setTimeout as delay } from "node:timers/promises";
+import type { CoreV1Api } from "@kubernetes/client-node";
+import { z } from "zod";
+import { sum } from "../../../targets/preflight/resource-requirements.ts";
+
+type UsageApi = Pick<CoreV1Api, "listNamespacedPod" | "connectGetNodeProxyWithPath">;
+
+const statsSchema = z.object({
+  pods: z.array(
+    z.object({
+      podRef: z.object({ namespace: z.string() }),
+      cpu: z.object({ usageNanoCores: z.number().optional() }).optional(),
+    }),
+  ),
+});
+
+/**
+ * Samples the cores that the pods in a namespace use, until `stop` is aborted.
+ *
+ * @returns the highest of the last samples. The earlier ones include the deployment.
+ * @throws if there is no sample, for example because the user may not read from the kubelets
+ */
+export async function watchCpuUsage(
+  api: UsageApi,
+  namespace: string,
+  stop: AbortSignal,
+  intervalMs = 5_000,
+): Promise<number> {
+  const samples: number[] = [];
+  let failure: unknown = new Error("the kubelets report no CPU usage");
+  while (!stop.aborted) {
+    try {
+      samples.push(await readCpuUsage(api, namespace));
+    } catch (error) {
+      failure = error;
+    }
+    await delay(intervalMs, undefined, { signal: stop }).catch(() => undefined); // An abort ends the loop.
+  }
+  const used = Math.max(0, ...samples.slice(-3));
+  if (used === 0) throw failure;
+  return used;
+}
+
+async function readCpuUsage(api: UsageApi, namespace: string): Promise<number> {
+  const { items } = await api.listNamespacedPod({ namespace });
+  const nodes = new Set(items.flatMap(({ spec }) => spec?.nodeName ?? []));
+  const answers: unknown[] = await Promise.all(
+    [...nodes].map((name) => api.connectGetNodeProxyWithPath({ name, path: "stats/summary" })),
+  );
+  const pods = answers.flatMap((answer) => statsSchema.parse(answer).pods);
+  return sum(pods.map(({ podRef, cpu }) => (podRef.namespace === namespace ? (cpu?.usageNanoCores ?? 0) : 0))) / 1e9;
+}

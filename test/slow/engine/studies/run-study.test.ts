@@ -1,0 +1,202 @@
+import { writeFile } from "node:fs/promises";
+import { join, resolve } from "node:path";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { studyText } from "../../../../analysis/study/outcome.ts";
+import { renderStudy } from "../../../../analysis/study/page.ts";
+import { createConsole } from "../../../../cli/terminal/console.ts";
+import { Interrupted } from "../../../../cli/terminal/interrupt.ts";
+import type { StudyRunner, StudyStep } from "../../../../engine/studies/recorded-runs.ts";
+import { runOrResumeStudy } from "../../../../engine/studies/run-or-resume.ts";
+import { StackRuns } from "../../../../engine/studies/slots/stack-runs.ts";
+import { isStudyComplete, newStudyRecord, runStudy } from "../../../../engine/studies/study.ts";
+import { StudyRuns } from "../../../../engine/studies/study-runs.ts";
+import { loadStudy } from "../../../../schema/study/load.ts";
+import { type StudyRecord, type StudyRun, settingsText } from "../../../../schema/study/record.ts";
+import { clock, SimulatedRuns } from "../../../support/results/studies.ts";
+import { temporaryFolder } from "../../../support/toolchain.ts";
+
+const study = await loadStudy("examples/study-kv.yaml");
+const network = { capacity: 2_000, noise: 0.05 };
+
+/** Runs a study and returns the last saved record, which is all that remains if the command is killed. */
+async function runAndSave(record: StudyRecord, runner: StudyRunner, now = clock()): Promise<StudyRecord> {
+  let saved = record;
+  const save = async (changed: StudyRecord) => {
+    saved = structuredClone(changed);
+  };
+  const console = { info: () => undefined, warn: () => undefined };
+  await runStudy(study, record, { runner, save, console, now }).catch(() => undefined);
+  return saved;
+}
+
+const orderOf = ({ runs }: StudyRecord): string[] => runs.map(({ settings }) => settingsText(settings));
+
+test("runs each combination of settings `repeat` times, grouped by network settings and reordered in each repetition", async () => {
+  const record = await runAndSave(newStudyRecord(study, new Date(0)), new SimulatedRuns(network));
+  const order = orderOf(record);
+  expect(order).toHaveLength(18);
+  const first = order.slice(0, 9);
+  const second = order.slice(9);
+  expect(new Set(first).size).toBe(9);
+  expect([...first].sort()).toEqual([...second].sort());
+  expect(first).not.toEqual(second);
+  const networks = record.runs.map(({ settings }) => settings["network.replicas"]);
+  expect(networks.filter((replicas, index) => replicas !== networks[index - 1]).length).toBeLessThanOrEqual(6);
+  expect(isStudyComplete(study, record)).toBe(true);
+});
+
+test("a study that is repeatedly killed and resumed executes the same runs in the same order", async () => {
+  const uninterrupted = await runAndSave(newStudyRecord(study, new Date(0)), new SimulatedRuns(network));
+  const runs = new SimulatedRuns(network);
+  const now = clock();
+  let record = newStudyRecord(study, new Date(0));
+  for (let kills = 0; !isStudyComplete(study, record); kills += 1) {
+    expect(kills).toBeLessThan(30);
+    const killAfter = runs.steps.length + 2;
+    const runner: StudyRunner = {
+      execute: async (step) => {
+        if (runs.steps.length >= killAfter) throw new Error("killed");
+        return await runs.execute(step);
+      },
+      // In every second attempt, the interrupted run had completed before the command was killed.
+      recover: async (step) => (kills % 2 === 0 ? await runs.execute(step) : undefined),
+    };
+    record = await runAndSave(record, runner, now);
+  }
+  expect(orderOf(record)).toEqual(orderOf(uninterrupted));
+});
+
+test("retries and records invalid runs, and abandons a combination that has no valid run", async () => {
+  const someInvalid = await runAndSave(
+    newStudyRecord(study, new Date(0)),
+    new SimulatedRuns({ ...network, invalid: (run) => run % 5 === 0 }),
+  );
+  expect(someInvalid.runs.filter(({ verdict }) => verdict !== "invalid")).toHaveLength(18);
+  const allInvalid = await runAndSave(
+    newStudyRecord(study, new Date(0)),
+    new SimulatedRuns({ ...network, invalid: () => true }),
+  );
+  expect(allInvalid.runs).toHaveLength(27);
+  expect(isStudyComplete(study, allInvalid)).toBe(true);
+});
+
+test("a study with repeat and without vary runs the same experiment several times", async () => {
+  const file = join(await temporaryFolder(), "again.yaml");
+  await writeFile(file, `schema: orrery/study/v1\nexperiment: ${resolve("examples/kv.yaml")}\nrepeat: 4\n`);
+  const repeated = await loadStudy(file);
+  const console = { info: () => undefined, warn: () => undefined };
+  const dependencies = { runner: new SimulatedRuns(network), save: async () => undefined, console, now: clock() };
+  const record = await runStudy(repeated, newStudyRecord(repeated, new Date(0)), dependencies);
+  expect(record.runs.map(({ settings }) => settings)).toEqual([{}, {}, {}, {}]);
+  expect(isStudyComplete(repeated, record)).toBe(true);
+  expect(studyText(record)).toContain("4 runs: 4 passed");
+  expect(renderStudy(record)).toContain(record.runs[3]?.run);
+});
+
+/** Runs a study in which a run reports a forked chain if `forks` returns true for it. */
+async function withForks(file: string, forks: (step: StudyStep, index: number) => boolean) {
+  const loaded = await loadStudy(file);
+  const simulated = new SimulatedRuns(network);
+  const execute = async (step: StudyStep): Promise<StudyRun> => {
+    const count = JSON.parse(step.settings["network.twins.of"] ?? "[]").length;
+    const isForked = forks(step, simulated.steps.length);
+    return {
+      ...(await simulated.execute(step)),
+      ...(count > 0 && { twins: { count, share: count / 4 } }),
+      ...(isForked && { verdict: "fail", violations: ["forked-chain"] }),
+    };
+  };
+  const console = { info: () => undefined, warn: () => undefined };
+  const dependencies = {
+    runner: { execute: execute, recover: simulated.recover },
+    save: async () => undefined,
+    console,
+    now: clock(),
+  };
+  const record = await runStudy(loaded, newStudyRecord(loaded, new Date(0)), dependencies);
+  return {
+    record,
+    redeployed: simulated.steps.flatMap(({ needsNewNetwork }, index) => (needsNewNetwork ? index : [])),
+  };
+}
+
+test("deploys a new network for the run after a violation", async () => {
+  expect((await withForks("examples/study-kv.yaml", (_, index) => index === 4)).redeployed).toEqual([5]);
+});
+
+test("a study of Byzantine twins deploys a new network for every run, and groups the violations by the number of twins", async () => {
+  const { record, redeployed } = await withForks(
+    "examples/study-twins.yaml",
+    ({ settings }) => settings["network.twins.of"] === "[0,1]",
+  );
+  expect(redeployed).toEqual([0, 1, 2, 3]);
+  expect(studyText(record).split("\n")).toEqual([
+    "2 combinations, 4 runs: 2 passed, 2 failed. With 1 Byzantine validator (25 % of the voting weight): no violation in 2 runs. With 2 Byzantine validators (50 % of the voting weight): forked chain in 2 of 2 runs.",
+    "",
+    "  network.twins.of [0]: 2 pass",
+    "  network.twins.of [0, 1]: 2 fail",
+  ]);
+});
+
+describe("a run that needs a new network", () => {
+  /** Returns the steps that the runner performs before it starts the run. */
+  async function prepare(file: string, wasDeployed: boolean, earlier?: Pick<StudyRecord, "wasDeployed">) {
+    const loaded = await loadStudy(file);
+    const steps = [] as string[];
+    class Stub extends StudyRuns {
+      override get wasDeployed() {
+        return wasDeployed;
+      }
+      override destroyNetwork = async () => void steps.push("destroy");
+      override prepareRun = () => Promise.reject(new Error("run"));
+    }
+    const session = { console: { warn: () => steps.push("warn") } } as never;
+    const runner = new Stub(loaded, { target: "none", results: "results" }, { number: 1, session } as never, {
+      isInherited: earlier?.wasDeployed === false,
+      record: () => ({ runs: [] }),
+      save: async () => undefined,
+    });
+    await runner
+      .execute({ run: "next", slot: 1, settings: {}, loaded: loaded.base, needsNewNetwork: true })
+      .catch(({ message }) => steps.push(message));
+    return steps;
+  }
+
+  test("first destroys the network that the study deployed, even if the study has since been resumed by a new command", async () => {
+    expect(await prepare("examples/study-twins.yaml", false)).toEqual(["destroy", "run"]);
+    expect(await prepare("examples/study-twins.yaml", true, { wasDeployed: false })).toEqual(["destroy", "run"]);
+  });
+
+  test("never destroys a network that was deployed before the study", async () => {
+    const rejection = [expect.stringContaining("is already deployed, and the next run needs a new one")];
+    expect(await prepare("examples/study-twins.yaml", true)).toEqual(rejection);
+    expect(await prepare("examples/study-twins.yaml", true, { wasDeployed: true })).toEqual(rejection);
+    expect(await prepare("examples/study-kv.yaml", true)).toEqual(["warn", "run"]);
+  });
+});
+
+test("a fault search refuses the user's network, also when the command is repeated", async () => {
+  const wasDeployed = vi.spyOn(StackRuns.prototype, "wasDeployed", "get");
+  vi.spyOn(StackRuns.prototype, "prepareRun").mockImplementation(async () => {
+    wasDeployed.mockReturnValue(true);
+    return {} as never;
+  });
+  onTestFinished(() => void vi.restoreAllMocks());
+  const search = await loadStudy("examples/break-kv.yaml");
+  const options = { target: "local", results: await temporaryFolder() };
+  vi.stubEnv("ORRERY_HOME", options.results);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const console = { info: () => undefined, settle: () => undefined };
+  const session = { console, signals: { command: new AbortController().signal } } as never;
+  for (const _ of ["first", "repeated"]) {
+    wasDeployed.mockReturnValue(undefined);
+    await expect(runOrResumeStudy(search, "break-kv.yaml", options, session)).rejects.toThrow("is already deployed");
+  }
+});
+
+test("starts no further run after an interrupt", async () => {
+  const signals = { command: AbortSignal.abort(new Interrupted()), children: new AbortController().signal };
+  const slot = { number: 1, session: { console: createConsole(true), signals } } as never;
+  const runs = new StackRuns(study.base, { target: "none", results: "results" }, slot);
+  await expect(runs.prepareRun(study.base, "next")).rejects.toThrow(Interrupted);
+});

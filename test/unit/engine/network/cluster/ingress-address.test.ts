@@ -1,0 +1,59 @@
+import { once } from "node:events";
+import { createServer, type Server } from "node:http";
+import type { AddressInfo } from "node:net";
+import { KubeConfig } from "@kubernetes/client-node";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { ingressAddress } from "../../../../../engine/network/cluster/ingress-address.ts";
+
+/** This server acts both as the API server that lists Ingress objects and as the backend of the Ingress. */
+let server: Server;
+let port: number;
+const config = new KubeConfig();
+let items: readonly object[] = [];
+
+beforeAll(async () => {
+  server = createServer((request, response) => {
+    if (request.url?.startsWith("/apis/networking.k8s.io/v1/namespaces/ns/ingresses") !== true) {
+      response.end("the page");
+      return;
+    }
+    expect(new URL(request.url, "http://api").searchParams.get("fieldSelector")).toBe("metadata.name=web");
+    response.setHeader("content-type", "application/json");
+    response.end(JSON.stringify({ apiVersion: "networking.k8s.io/v1", kind: "IngressList", metadata: {}, items }));
+  }).listen(0, "127.0.0.1");
+  await once(server, "listening");
+  ({ port } = server.address() as AddressInfo);
+  config.loadFromOptions({
+    clusters: [{ name: "c", server: `http://127.0.0.1:${port}`, skipTLSVerify: true }],
+    users: [{ name: "u" }],
+    contexts: [{ name: "x", cluster: "c", user: "u" }],
+    currentContext: "x",
+  });
+});
+afterAll(() => server.close());
+
+const ingress = (host: string | undefined, addresses: readonly object[]) => ({
+  metadata: { name: "web", namespace: "ns" },
+  spec: { rules: [host === undefined ? {} : { host }] },
+  status: { loadBalancer: { ingress: addresses } },
+});
+
+test.each([
+  ["the Ingress does not exist", () => []],
+  ["no controller assigned an address to the Ingress", () => [ingress(undefined, [])]],
+  ["the address of the Ingress does not respond", () => [ingress(undefined, [{ ip: "127.0.0.1:9" }])]],
+  ["the host of the Ingress does not resolve", () => [ingress("nowhere.invalid", [{ ip: `127.0.0.1:${port}` }])]],
+])("ingressAddress returns undefined if %s", async (_, ingresses) => {
+  items = ingresses();
+  expect(await ingressAddress(config, "ns", "web")).toBeUndefined();
+});
+
+test.each([
+  ["the load balancer's IP address", undefined, () => [{ ip: `127.0.0.1:${port}` }]],
+  ["the load balancer's hostname", undefined, () => [{ hostname: `localhost:${port}` }]],
+])("ingressAddress returns %s if a server responds at that address", async (_, host, addresses) => {
+  items = [ingress(host, addresses())];
+  expect(await ingressAddress(config, "ns", "web")).toMatch(
+    new RegExp(`^http://(127\\.0\\.0\\.1|localhost):${port}/$`),
+  );
+});
