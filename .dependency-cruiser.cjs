@@ -21,7 +21,8 @@ const layers = {
   kind: ["targets", ...cluster],
   eks: ["targets", ...cluster],
   stacks: ["checkers/index", "presets/index", "targets", "components", "schema"],
-  library: ["checkers", "presets/index", "targets", "components", "analysis", "workloads/core", "schema"],
+  engine: ["stacks", "targets", "components", "workloads", "analysis", "images", "toolchain", "schema"],
+  library: ["engine", "checkers", "presets/index", "targets", "components", "analysis", "workloads/core", "schema"],
   ci: ["stacks", "eks", "targets", "components", "analysis", "images", "toolchain", "schema"],
   cli: [".*"],
 };

@@ -8,6 +8,7 @@ import { matchFiles, readBaselines } from "../ci/job-inputs.ts";
 import { jobText, publishJob, type ReportPaths, writeJobReports } from "../ci/job-reports.ts";
 import { type FileResult, noResult, worstVerdict } from "../ci/job-result.ts";
 import { createLimiter } from "../engine/limiter.ts";
+import type { ParallelOptions } from "../engine/session.ts";
 import { runOrResumeStudy } from "../engine/studies/run-or-resume.ts";
 import { withClusterSlots } from "../engine/studies/slots/cluster-slots.ts";
 import { fileInputError, formatProblem, messageOf } from "../schema/errors.ts";
@@ -19,8 +20,7 @@ import { isStudy } from "../schema/study/study.ts";
 import { newNetworkRunners } from "./ci-runs.ts";
 import { readExperiment } from "./read-experiment.ts";
 import { type ComparisonOptions, comparisonSettings } from "./terminal/comparison-options.ts";
-import type { ParallelOptions } from "./terminal/parallel-option.ts";
-import type { ResultsOptions, Session } from "./terminal/session.ts";
+import type { CommandSession, ResultsOptions } from "./terminal/session.ts";
 
 export interface JobOptions extends ResultsOptions, ComparisonOptions, ParallelOptions, ReportPaths {
   readonly runs?: number;
@@ -38,7 +38,7 @@ interface ExperimentTask extends ExperimentJob {
 const unfinished = "The job stopped before there was a verdict.";
 
 /** Runs `orrery ci run`. The reports are rewritten after each file, so a job that is killed leaves failing reports. */
-export async function runJob(patterns: readonly string[], options: JobOptions, session: Session): Promise<void> {
+export async function runJob(patterns: readonly string[], options: JobOptions, session: CommandSession): Promise<void> {
   if (/[\r\n]/.test(resolve(options.results))) {
     throw fileInputError(
       "--results",
@@ -73,7 +73,7 @@ export async function runJob(patterns: readonly string[], options: JobOptions, s
 }
 
 /** Runs the files in order. With several slots, all experiments start with the first one, and each study has the slots to itself. */
-async function runTasks(tasks: readonly Task[], options: JobOptions, session: Session): Promise<FileResult[]> {
+async function runTasks(tasks: readonly Task[], options: JobOptions, session: CommandSession): Promise<FileResult[]> {
   const { parallel = 1 } = options;
   const finished = new Map<Task, FileResult>();
   const results = () => tasks.map((task) => finished.get(task) ?? noResult(task.file, unfinished));
@@ -104,7 +104,7 @@ async function runTasks(tasks: readonly Task[], options: JobOptions, session: Se
 }
 
 /** Validates all inputs before anything is deployed. */
-async function readTasks(patterns: readonly string[], options: JobOptions, session: Session): Promise<Task[]> {
+async function readTasks(patterns: readonly string[], options: JobOptions, session: CommandSession): Promise<Task[]> {
   const files = matchFiles(patterns);
   const comparison = comparisonSettings(options);
   const stored = await readBaselines(process.cwd(), options.baselines, options.base);
@@ -131,7 +131,7 @@ async function checkStudy(
   study: LoadedStudy,
   file: string,
   options: JobOptions,
-  session: Session,
+  session: CommandSession,
 ): Promise<FileResult> {
   const found = join(options.results, "found");
   const { record } = await runOrResumeStudy(study, file, { ...options, found, restart: true, destroy: true }, session);

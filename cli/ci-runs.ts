@@ -1,14 +1,15 @@
 /** Runs the experiments of a CI job, each time on a new network. */
 import { toLoadedRun } from "../analysis/compare/runs.ts";
 import { type ExperimentRunner, type JudgedRun, runAndDestroy } from "../ci/job-experiment.ts";
-import { printVerdict, type RunOutcome } from "../engine/run/judge/judge.ts";
+import type { RunOutcome } from "../engine/run/judge/judge.ts";
 import { runIdSequence } from "../engine/run/request.ts";
 import { type ClusterSlots, isInvalidForLackOfCpu } from "../engine/studies/slots/cluster-slots.ts";
 import { SlotQueue } from "../engine/studies/slots/slot-queue.ts";
 import { type Slot, StackRuns } from "../engine/studies/slots/stack-runs.ts";
 import { fileInputError } from "../schema/errors.ts";
 import type { LoadedExperiment } from "../schema/load.ts";
-import type { ResultsOptions, Session } from "./terminal/session.ts";
+import type { CommandSession, ResultsOptions } from "./terminal/session.ts";
+import { printVerdict } from "./terminal/verdict.ts";
 
 type FinishedRun = RunOutcome & Pick<JudgedRun, "destroyError">;
 
@@ -16,7 +17,7 @@ type FinishedRun = RunOutcome & Pick<JudgedRun, "destroyError">;
 export function newNetworkRunners(
   slots: ClusterSlots,
   options: ResultsOptions,
-  { console }: Session,
+  { console }: CommandSession,
 ): (loaded: LoadedExperiment) => ExperimentRunner {
   const queue = new SlotQueue<FinishedRun>(slots.pool, (run) => !run.destroyError && isInvalidForLackOfCpu(run));
   const nextId = runIdSequence();

@@ -1,6 +1,6 @@
 import { formatProblem } from "../schema/errors.ts";
 import { type LoadedExperiment, loadExperiment, networkNeededBy } from "../schema/load.ts";
-import type { CommonOptions, Session } from "./terminal/session.ts";
+import type { CommandSession, CommonOptions } from "./terminal/session.ts";
 
 /**
  * Reads an experiment and prints its warnings. A Keramik Simulation without a Network file runs on the deployed network
@@ -8,7 +8,7 @@ import type { CommonOptions, Session } from "./terminal/session.ts";
  */
 export async function readExperiment(
   files: readonly string[],
-  session: Session,
+  session: CommandSession,
   options: CommonOptions = {},
 ): Promise<LoadedExperiment> {
   const network = await networkNeededBy(files);

@@ -240,3 +240,9 @@ export function formatMembersAndOthers(members: number, others: number): string 
   if (others === 0) return plural(members, "member");
   return members === 0 ? plural(others, "pod") : `${plural(members, "member")} and ${plural(others, "other pod")}`;
 }
+
+/** Formats a duration, e.g. `85` as `1 min 25 s`. */
+export function formatSeconds(seconds: number): string {
+  const rounded = Math.ceil(seconds);
+  return rounded < 60 ? `${rounded} s` : `${Math.floor(rounded / 60)} min ${rounded % 60} s`;
+}

@@ -7,7 +7,7 @@ import { readRuns } from "../../analysis/compare/comparison-input.ts";
 import { fileInputError } from "../../schema/errors.ts";
 import { exitCodes } from "../../schema/exit-codes.ts";
 import type { Baseline } from "../../schema/results/comparison.ts";
-import { openSession, type ResultsOptions, type Session } from "../terminal/session.ts";
+import { type CommandSession, openSession, type ResultsOptions } from "../terminal/session.ts";
 
 interface BaselineOptions extends ResultsOptions {
   readonly baselines: string;
@@ -48,7 +48,7 @@ async function setBaseline(
   name: string,
   runs: readonly string[],
   options: BaselineOptions,
-  { console }: Session,
+  { console }: CommandSession,
 ): Promise<void> {
   const folders = { results: resolve(options.results), baselines: resolve(options.baselines) };
   const read = await readRuns(runs, folders);
@@ -71,13 +71,13 @@ async function setBaseline(
   console.result(`${formatBaseline(baseline)}\nwritten to ${relative(process.cwd(), file)}`, baseline);
 }
 
-async function listBaselines(folder: string, { console }: Session): Promise<void> {
+async function listBaselines(folder: string, { console }: CommandSession): Promise<void> {
   const names = await baselineNames(folder);
   const baselines = (await Promise.all(names.map((name) => readBaseline(folder, name)))).flatMap((one) => one ?? []);
   console.result(baselines.map(formatBaseline).join("\n") || "no baselines yet", baselines);
 }
 
-async function removeBaseline(name: string, folder: string, { console }: Session): Promise<void> {
+async function removeBaseline(name: string, folder: string, { console }: CommandSession): Promise<void> {
   if ((await readBaseline(folder, name)) === undefined) {
     throw fileInputError(name, `there is no such baseline in ${folder}.`, "`orrery baseline ls` lists them.");
   }

@@ -21,7 +21,7 @@ import type { RunRecord } from "../../schema/results/comparison.ts";
 import { readExperiment } from "../read-experiment.ts";
 import { parseListOption, parsePositiveInteger } from "../terminal/options.ts";
 import { parallelOption } from "../terminal/parallel-option.ts";
-import { openSession, type Session, setOption, targetCommand } from "../terminal/session.ts";
+import { type CommandSession, openSession, setOption, targetCommand } from "../terminal/session.ts";
 
 interface BisectCommandOptions extends VersionOptions {
   readonly good: string;
@@ -86,7 +86,7 @@ async function bisectAndPrint(
   versions: readonly string[],
   options: BisectCommandOptions & Required<Pick<BisectOptions, "thresholds">>,
   stack: VersionRuns,
-  session: Session,
+  session: CommandSession,
 ): Promise<void> {
   const runs = options.runs ?? (options.fails === true ? 1 : 6);
   try {
@@ -114,7 +114,11 @@ async function bisectAndPrint(
 }
 
 /** Runs a version once. A version that does not start may have another defect, so it counts as invalid. */
-async function verdictOf(version: string, stack: VersionRuns, { console, signals }: Session): Promise<VersionVerdict> {
+async function verdictOf(
+  version: string,
+  stack: VersionRuns,
+  { console, signals }: CommandSession,
+): Promise<VersionVerdict> {
   console.info(`${version}: starting a run on a new network`);
   try {
     const { summary } = await stack.run(version);
@@ -134,7 +138,7 @@ async function runVersion(
   version: string,
   count: number,
   stack: VersionRuns,
-  { console }: Session,
+  { console }: CommandSession,
 ): Promise<RunRecord[]> {
   const runs: RunRecord[] = [];
   const invalid: string[] = [];

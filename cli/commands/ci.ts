@@ -15,6 +15,7 @@ import { projectFolder } from "../../engine/network/pulumi/project.ts";
 import { ExperimentStack } from "../../engine/network/pulumi/stack.ts";
 import { fileConfig } from "../../engine/network/pulumi/stack-file.ts";
 import { chooseTarget, preparePulumi, targetName } from "../../engine/run/prepare/target.ts";
+import { workOptions } from "../../engine/session.ts";
 import { EnvironmentError, fileInputError, InputError, RunFailure } from "../../schema/errors.ts";
 import { loadExperiment } from "../../schema/load.ts";
 import { previewSchema } from "../../schema/results/preview.ts";
@@ -27,14 +28,7 @@ import type { JobOptions } from "../ci-job.ts";
 import { allowOption, metricOption, thresholdOption } from "../terminal/comparison-options.ts";
 import { parsePositiveInteger } from "../terminal/options.ts";
 import { parallelOption } from "../terminal/parallel-option.ts";
-import {
-  type CommonOptions,
-  openSession,
-  type Session,
-  setOption,
-  targetCommand,
-  workOptions,
-} from "../terminal/session.ts";
+import { type CommandSession, type CommonOptions, openSession, setOption, targetCommand } from "../terminal/session.ts";
 
 interface PreviewOptions extends CommonOptions {
   readonly base: string;
@@ -132,9 +126,9 @@ const graphs = new Command("graphs")
 async function previewWithEngine(
   rendered: readonly StackChange[],
   options: CommonOptions,
-  { console, signals }: Session,
+  { console, signals }: CommandSession,
 ): Promise<StackChange[]> {
-  const pulumi = await preparePulumi({ console, signals });
+  const pulumi = await preparePulumi({ reporter: console, signals });
   const previewed: StackChange[] = [];
   for (const change of rendered) {
     const file = join(folder, change.experiment);

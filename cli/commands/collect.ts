@@ -15,7 +15,7 @@ export const command = targetCommand()
     // Pulumi and the Kubernetes client load slowly, so they are imported after the input is validated.
     const { startDeployedStack } = await import("../../engine/run/prepare/stack.ts");
     const { resumeRun } = await import("../../engine/run/run.ts");
-    const { printVerdict } = await import("../../engine/run/judge/judge.ts");
+    const { printVerdict } = await import("../terminal/verdict.ts");
     const opened = await startDeployedStack(loaded, options, session);
     const outcome = await resumeRun({ ...opened, loaded, run, results, ...session });
     session.console.settle();

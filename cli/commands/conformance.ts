@@ -3,7 +3,7 @@ import { RunFailure } from "../../schema/errors.ts";
 import { systemOf } from "../../schema/systems/index.ts";
 import { loadConformance } from "../../workloads/core/conformance.ts";
 import { readExperiment } from "../read-experiment.ts";
-import { type CommonOptions, openSession, type Session, setOption } from "../terminal/session.ts";
+import { type CommandSession, type CommonOptions, openSession, setOption } from "../terminal/session.ts";
 
 /**
  * `orrery conformance <system> <url>`: tests a third-party server against the API that Orrery's drivers use, or against
@@ -32,7 +32,7 @@ export const command = new Command()
   });
 
 /** Reads an experiment file and returns its system name and the client parameters that its runs would use. */
-async function readSystemParameters(file: string, session: Session, options: CommonOptions) {
+async function readSystemParameters(file: string, session: CommandSession, options: CommonOptions) {
   const { network, workload } = (await readExperiment([file], session, options)).experiment;
   return {
     name: network.system,

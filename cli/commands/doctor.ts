@@ -13,7 +13,7 @@ import { kubeConfigOf } from "../../targets/kube-client.ts";
 import type { Check } from "../../toolchain/doctor.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
 import { readExperiment } from "../read-experiment.ts";
-import { type CommonOptions, openSession, type Session, setOption, targetCommand } from "../terminal/session.ts";
+import { type CommandSession, type CommonOptions, openSession, setOption, targetCommand } from "../terminal/session.ts";
 
 const statusLabels = {
   ok: styleText("green", "ok  "),
@@ -62,7 +62,7 @@ export const command = targetCommand()
 async function clusterChecks(
   chosen: ChosenTarget,
   experiment: Experiment | undefined,
-  { console }: Session,
+  { console }: CommandSession,
 ): Promise<Check[]> {
   const { module, settings } = chosen;
   // The options do not identify a cluster.

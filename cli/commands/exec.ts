@@ -11,9 +11,10 @@ import { exitCodes } from "../../schema/exit-codes.ts";
 import { podShell } from "../../schema/run/spec.ts";
 import { attachToPod, type PodStreams } from "../../targets/pod-session.ts";
 import { streamClosedSignal } from "../terminal/pipes.ts";
+import type { CommonOptions } from "../terminal/session.ts";
 import { deployedCommand, experimentOption, openSession } from "../terminal/session.ts";
 
-interface ExecOptions extends PodOptions {
+interface ExecOptions extends PodOptions, CommonOptions {
   readonly container?: string | true;
 }
 

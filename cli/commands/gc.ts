@@ -13,7 +13,7 @@ import { kubeConfigOf } from "../../targets/kube-client.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
 import { backendUrl } from "../../toolchain/pulumi.ts";
 import { confirm } from "../terminal/confirm.ts";
-import { type CommonOptions, openSession, type Session, targetCommand } from "../terminal/session.ts";
+import { type CommandSession, type CommonOptions, openSession, targetCommand } from "../terminal/session.ts";
 
 interface CleanupOptions extends CommonOptions {
   readonly dryRun?: boolean;
@@ -71,7 +71,7 @@ export const command = targetCommand()
 async function abandonedNetworks(
   options: CommonOptions,
   isOnCluster: (stack: string) => Promise<boolean>,
-  session: Session,
+  session: CommandSession,
 ): Promise<Map<string, TemporaryStack>> {
   const networks = new Map<string, TemporaryStack>();
   for (const stack of await abandonedStacks(session)) {
@@ -84,7 +84,7 @@ async function abandonedNetworks(
 const formatLeftover = ({ experiment, why, volumes, stays }: Leftover): string =>
   `${experiment}: ${why}; volumes: ${volumes}. ${stays === undefined ? "It can be deleted." : `It is kept: ${stays}.`}`;
 
-async function confirmDeletion(session: Session): Promise<boolean> {
+async function confirmDeletion(session: CommandSession): Promise<boolean> {
   const answer = await confirm("Delete these networks, except those that are kept?", session);
   if (answer === undefined) session.console.info("nothing is deleted without --yes");
   return answer === true;

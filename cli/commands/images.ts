@@ -2,6 +2,7 @@ import { mkdir, stat, writeFile } from "node:fs/promises";
 import { join, relative } from "node:path";
 import { Command, Option } from "commander";
 import { chooseTarget } from "../../engine/run/prepare/target.ts";
+import { workOptions } from "../../engine/session.ts";
 import { imageReferences } from "../../images/archives.ts";
 import { buildImages, toolsForImages } from "../../images/build.ts";
 import { writeContexts } from "../../images/contexts.ts";
@@ -21,7 +22,7 @@ import { type Architecture, hostArchitecture } from "../../toolchain/architectur
 import { dockerEngine } from "../../toolchain/docker-engine.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
 import { imageTools, resolveTools } from "../../toolchain/toolchain.ts";
-import { type CommonOptions, openSession, type Session, targetCommand, workOptions } from "../terminal/session.ts";
+import { type CommandSession, type CommonOptions, openSession, targetCommand } from "../terminal/session.ts";
 
 interface RegistryFlags extends CommonOptions {
   readonly insecure?: boolean;
@@ -166,7 +167,7 @@ async function pushAll(
   names: readonly ImageName[],
   registry: Registry,
   architecture: Architecture,
-  session: Session,
+  session: CommandSession,
 ): Promise<PushedImage[]> {
   if (architecture !== hostArchitecture()) {
     const built = await crossBuild(names, architecture, session);
@@ -181,7 +182,7 @@ async function pushAll(
 }
 
 /** Builds images for an architecture other than this machine's. This requires Docker. */
-async function crossBuild(names: readonly ImageName[], architecture: Architecture, session: Session) {
+async function crossBuild(names: readonly ImageName[], architecture: Architecture, session: CommandSession) {
   await dockerEngine({ signal: session.signals.command }).catch((error: unknown) => {
     if (!(error instanceof EnvironmentError)) throw error;
     throw new EnvironmentError(
@@ -196,7 +197,7 @@ async function crossBuild(names: readonly ImageName[], architecture: Architectur
 }
 
 /** Builds images with Orrery's own toolchain, installing missing tools first. */
-async function buildAll(names: readonly ImageName[], session: Session) {
+async function buildAll(names: readonly ImageName[], session: CommandSession) {
   const home = OrreryHome.fromEnvironment();
   await home.prepare();
   const tools = await resolveTools(home, [...imageTools, ...toolsForImages(names)], workOptions(session));

@@ -1,15 +1,20 @@
 import { Command } from "commander";
+import { workOptions } from "../../engine/session.ts";
 import { deleteCluster, kindState } from "../../kind/cluster.ts";
 import { kindContext } from "../../kind/connection.ts";
 import { kindOptions } from "../../kind/options.ts";
 import { dockerEngine } from "../../toolchain/docker-engine.ts";
-import { type CommonOptions, openSession, type Session, workOptions } from "../terminal/session.ts";
+import { type CommandSession, type CommonOptions, openSession } from "../terminal/session.ts";
 
 interface KindCommandOptions extends CommonOptions {
   readonly name: string;
 }
 
-const subcommand = (name: string, description: string, action: (cluster: string, session: Session) => Promise<void>) =>
+const subcommand = (
+  name: string,
+  description: string,
+  action: (cluster: string, session: CommandSession) => Promise<void>,
+) =>
   new Command(name)
     .description(description)
     .option("--name <cluster>", "name of the cluster", kindOptions.shape.cluster.parse(undefined))

@@ -1,9 +1,14 @@
 import { Command } from "commander";
+import { workOptions } from "../../engine/session.ts";
 import { type ClusterInfo, clusterDown, clusterReset, clusterStatus, clusterUp } from "../../local/cluster/index.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
-import { type CommonOptions, openSession, type Session, workOptions } from "../terminal/session.ts";
+import { type CommandSession, type CommonOptions, openSession } from "../terminal/session.ts";
 
-const subcommand = (name: string, description: string, action: (home: OrreryHome, session: Session) => Promise<void>) =>
+const subcommand = (
+  name: string,
+  description: string,
+  action: (home: OrreryHome, session: CommandSession) => Promise<void>,
+) =>
   new Command(name)
     .description(description)
     .option("--json", "print the result as JSON")

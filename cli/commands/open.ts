@@ -21,12 +21,12 @@ import type { Page } from "../../schema/systems/system.ts";
 import { coreApi } from "../../targets/kube-client.ts";
 import { openInBrowser } from "../terminal/browser.ts";
 import {
+  type CommandSession,
   deployedArgumentHelp,
   deployedCommand,
   experimentOption,
   openSession,
   type ResultsOptions,
-  type Session,
 } from "../terminal/session.ts";
 
 interface OpenOptions extends ResultsOptions {
@@ -72,7 +72,7 @@ async function openMemberPort(
   address: string,
   experiment: string | undefined,
   options: OpenOptions,
-  session: Session,
+  session: CommandSession,
 ): Promise<void> {
   const [member = "", port = ""] = address.split(":");
   const { config, pods } = await listDeployedPods({ ...options, experiment });
@@ -84,7 +84,7 @@ async function openMemberPort(
   );
 }
 
-async function openReport(run: string | undefined, options: OpenOptions, { console }: Session): Promise<void> {
+async function openReport(run: string | undefined, options: OpenOptions, { console }: CommandSession): Promise<void> {
   if (run === undefined) {
     throw fileInputError("report", "no run was specified.", "Write `orrery open report <experiment>[/<run-id>]`.");
   }
@@ -102,7 +102,7 @@ async function openPage(
   page: Page,
   argument: string | undefined,
   options: OpenOptions,
-  session: Session,
+  session: CommandSession,
 ): Promise<void> {
   const { console } = session;
   const { config, experiment } = await connectToExperiment(argument, options);
@@ -125,7 +125,7 @@ async function forwardUntilInterrupted(
   config: KubeConfig,
   pod: PodPort,
   options: OpenOptions,
-  { console, signals }: Session,
+  { console, signals }: CommandSession,
   onListening: (url: string) => void | Promise<void>,
 ): Promise<void> {
   const forwarding = await forwardPort(config, pod, portOf(options), (reason) =>
@@ -177,7 +177,7 @@ function portOf({ port }: OpenOptions): number {
 }
 
 /** Returns the URL of the Jaeger UI, or of its query API if Jaeger was built without the UI. */
-async function jaegerAddress(url: string, console: Session["console"]): Promise<string> {
+async function jaegerAddress(url: string, console: CommandSession["console"]): Promise<string> {
   const page = await (await fetch(`${url}/`)).text();
   if (!page.includes("placeholder for the Jaeger UI")) return url;
   console.info("this Jaeger was built from its Go module, which has no web UI; its query API works, and the");

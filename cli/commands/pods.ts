@@ -8,7 +8,7 @@ import {
 import { containerStatusesOf, describePod, podLines } from "../../engine/network/cluster/pod-text.ts";
 import { visibleText } from "../../schema/logs/line-matcher.ts";
 import { apiErrorText, coreApi, withClusterErrors } from "../../targets/kube-client.ts";
-import { deployedCommand, experimentOption, openSession, type Session } from "../terminal/session.ts";
+import { type CommandSession, deployedCommand, experimentOption, openSession } from "../terminal/session.ts";
 
 /** `orrery pods [pod]`: lists the deployed pods with their problems, or prints the logs of one. */
 export const command = deployedCommand()
@@ -43,7 +43,7 @@ async function describePods(config: KubeConfig, pods: readonly V1Pod[]) {
 }
 
 /** Reads the logs that the node still has. A container that waits for its restart has only a previous log. */
-async function readLogs(config: KubeConfig, pod: V1Pod, { console }: Session) {
+async function readLogs(config: KubeConfig, pod: V1Pod, { console }: CommandSession) {
   const { namespace, pod: name } = podAddress(pod);
   const sources = containerStatusesOf(pod).flatMap(({ name: container, state, lastState }) => [
     ...(lastState?.terminated && !state?.terminated ? [{ container, previous: true }] : []),

@@ -2,16 +2,18 @@ import { withStoredOptions } from "../../engine/network/pulumi/find-stack.ts";
 import { describeData, planOnCluster } from "../../engine/run/plan/plan.ts";
 import { openOrCreateStack } from "../../engine/run/prepare/stack.ts";
 import { type ChosenTarget, chooseTarget } from "../../engine/run/prepare/target.ts";
+import type { SetUpOptions } from "../../engine/run/run.ts";
 import { EnvironmentError } from "../../schema/errors.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
 import { objectName, type RenderedResource } from "../../stacks/render.ts";
 import { sampleGraph } from "../../stacks/sample.ts";
 import { targetTraits } from "../../targets/registry.ts";
 import { readExperiment } from "../read-experiment.ts";
-import { type DeploymentOptions, deploymentCommand, openSession } from "../terminal/session.ts";
+import type { CommonOptions } from "../terminal/session.ts";
+import { deploymentCommand, openSession } from "../terminal/session.ts";
 
 /** `orrery preview <experiment>`: shows what `up` would change. Without a cluster, it shows what `up` would create. */
-export const command = deploymentCommand().action(async (files: string[], given: DeploymentOptions) => {
+export const command = deploymentCommand().action(async (files: string[], given: CommonOptions & SetUpOptions) => {
   const session = openSession(given);
   const loaded = await readExperiment(files, session, given);
   const options = await withStoredOptions(loaded.experiment.name, given);

@@ -16,10 +16,10 @@ import { sampleGraph } from "../../stacks/sample.ts";
 import { findImages, requireImages } from "../../targets/images.ts";
 import { readExperiment } from "../read-experiment.ts";
 import {
+  type CommandSession,
   type CommonOptions,
   filesArgument,
   openSession,
-  type Session,
   setOption,
   targetCommand,
 } from "../terminal/session.ts";
@@ -74,7 +74,10 @@ export const command = targetCommand()
  * Warns about options that the chosen format ignores. `--branch` and `--namespace` are not checked, because their
  * defaults hide whether they were passed.
  */
-function warnOfIgnoredOptions({ output, rootSecret, repository, as }: RenderOptions, { console }: Session): void {
+function warnOfIgnoredOptions(
+  { output, rootSecret, repository, as }: RenderOptions,
+  { console }: CommandSession,
+): void {
   const uses: readonly (readonly [string, string | undefined, readonly string[]])[] = [
     ["--output", output, ["kustomize"]],
     ["--root-secret", rootSecret, ["yaml", "kustomize"]],
@@ -86,7 +89,7 @@ function warnOfIgnoredOptions({ output, rootSecret, repository, as }: RenderOpti
   }
 }
 
-async function graphOf(experiment: Experiment, options: RenderOptions, { console }: Session) {
+async function graphOf(experiment: Experiment, options: RenderOptions, { console }: CommandSession) {
   if (hasInitialData(experiment.network))
     throw fileInputError(
       "network",
@@ -123,7 +126,11 @@ async function readRootSecret(file: string): Promise<string> {
   throw fileInputError("--root-secret", `${file} does not hold 32 bytes in hex.`, fix);
 }
 
-async function writeKustomization(experiment: Experiment, options: RenderOptions, session: Session): Promise<void> {
+async function writeKustomization(
+  experiment: Experiment,
+  options: RenderOptions,
+  session: CommandSession,
+): Promise<void> {
   const output = resolve(required(options.output, "--output", "Specify the output folder."));
   const { resources, secrets } = await graphOf(experiment, options, session);
   const files = kustomization(resources, secrets);

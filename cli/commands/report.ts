@@ -5,10 +5,11 @@ import { isBaselineName, overlayOfBaseline, readBaseline } from "../../analysis/
 import type { NamedOverlay } from "../../analysis/report/charts/run-charts.ts";
 import { overlayOfRuns, type ReportFormat, reportFiles, writeIndex } from "../../analysis/report/write-reports.ts";
 import { findRun, runFolders } from "../../analysis/results/run-folders.ts";
-import { judgeRun, printVerdict } from "../../engine/run/judge/judge.ts";
+import { judgeRun } from "../../engine/run/judge/judge.ts";
 import { fileInputError } from "../../schema/errors.ts";
 import { openInBrowser } from "../terminal/browser.ts";
-import { openSession, type ResultsOptions, type Session } from "../terminal/session.ts";
+import { type CommandSession, openSession, type ResultsOptions } from "../terminal/session.ts";
+import { printVerdict } from "../terminal/verdict.ts";
 
 interface ReportOptions extends ResultsOptions {
   readonly open?: boolean;
@@ -66,7 +67,7 @@ async function overlayOf(argument: string, results: string, baselines: string): 
 }
 
 /** Writes `results/<experiment>/index.html`. */
-async function writeExperimentIndex(results: string, argument: string, { console }: Session): Promise<void> {
+async function writeExperimentIndex(results: string, argument: string, { console }: CommandSession): Promise<void> {
   const [experiment = ""] = argument.split("/");
   const folders = await runFolders(results, experiment);
   if (folders.length === 0) {

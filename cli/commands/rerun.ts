@@ -3,8 +3,9 @@ import { differencesSince } from "../../analysis/compare/compare.ts";
 import { readRunRecord, toLoadedRun } from "../../analysis/compare/runs.ts";
 import { findRun } from "../../analysis/results/run-folders.ts";
 import { readSummary } from "../../analysis/stored-summary.ts";
-import type { RunOnceOptions } from "../../engine/run/run.ts";
+import type { RunOutcome } from "../../engine/run/judge/judge.ts";
 import { readExperiment } from "../read-experiment.ts";
+import type { RunCommandOptions } from "../terminal/run-command.ts";
 import { type CommonOptions, openSession, targetCommand } from "../terminal/session.ts";
 
 /** `orrery rerun <run>`: repeats the experiment of an earlier run. */
@@ -12,7 +13,7 @@ export const command = targetCommand()
   .argument("<run>", "experiment/run-id, or an experiment name for its latest run")
   .option("-o, --results <folder>", "results folder", "results")
   .option("--destroy", "destroy the stack afterwards, unless it was already deployed")
-  .action(async (argument: string, given: RunOnceOptions) => {
+  .action(async (argument: string, given: RunCommandOptions) => {
     const session = openSession(given);
     const results = resolve(given.results);
     const folder = await findRun(results, argument);
@@ -20,15 +21,16 @@ export const command = targetCommand()
     const options = { ...(await clusterOptionsOf(folder, given)), ...given };
     const loaded = await readExperiment([join(folder, "experiment.yaml")], session);
     // Pulumi and the Kubernetes client load slowly, so they are imported after the input is validated.
-    const { runOnce } = await import("../../engine/run/run.ts");
-    await runOnce(loaded, { ...options, results }, session, ({ analysis }) => {
+    const { runAndPrint } = await import("../terminal/run-command.ts");
+    const onVerdict = ({ analysis }: RunOutcome): void => {
       const differences = differencesSince(earlier.record, toLoadedRun(analysis).record);
       session.console.info(
         differences.length === 0
           ? `same conditions as ${earlier.record.run}`
           : [`differs from ${earlier.record.run}:`, ...differences.map((text) => `  ${text}`)].join("\n"),
       );
-    });
+    };
+    await runAndPrint(loaded, { ...options, onVerdict }, session);
   });
 
 /** Returns the options that select the earlier run's cluster, unless the command line already selects a cluster. */

@@ -13,11 +13,11 @@ import { savedNetworkOf } from "../../schema/saved/layout.ts";
 import type { Manifest } from "../../schema/saved/manifest.ts";
 import { formatMegabytes } from "../../stacks/restore/transfer-progress.ts";
 import {
+  type CommandSession,
   type CommonOptions,
   deployedArgumentHelp,
   deployedCommand,
   openSession,
-  type Session,
 } from "../terminal/session.ts";
 
 interface SaveOptions extends CommonOptions {
@@ -56,7 +56,7 @@ function requireFreePath(path: string, { force }: SaveOptions): void {
 }
 
 /** Returns the experiment as the stack has deployed it, including the overrides of that command. */
-async function findDeployedNetwork(argument: string, options: SaveOptions, session: Session) {
+async function findDeployedNetwork(argument: string, options: SaveOptions, session: CommandSession) {
   const stack = await findStack(argument, options, session);
   const { connection } = await locateStack(stack);
   if ((await stack.presence(connection)) !== "deployed")
@@ -82,7 +82,7 @@ async function findDeployedNetwork(argument: string, options: SaveOptions, sessi
   );
 }
 
-function printResult(path: string, { volumes, sample, savedAt, isClean }: Manifest, { console }: Session): void {
+function printResult(path: string, { volumes, sample, savedAt, isClean }: Manifest, { console }: CommandSession): void {
   const { finalHeight, items, disputed } = sample;
   const [blocks = 0, writes = 0] = ["block", "write"].map(
     (kind) => items.filter(({ subject }) => subject.kind === kind).length,

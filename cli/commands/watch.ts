@@ -4,9 +4,11 @@ import { findStack, locateStack, onlyStack } from "../../engine/network/pulumi/f
 import type { ExperimentStack } from "../../engine/network/pulumi/stack.ts";
 import { storedSettings } from "../../engine/network/pulumi/stack-file.ts";
 import { type ConductorClient, createConductorClient } from "../../engine/run/load/conductor-client.ts";
+import type { LiveView } from "../../engine/run/load/live-view.ts";
+import { describeLive, liveView, smoothRates } from "../../engine/run/load/live-view.ts";
 import { fileInputError, RunFailure } from "../../schema/errors.ts";
 import type { RunSpec } from "../../schema/run/spec.ts";
-import { describeLive, type LiveView, liveView, renderLive, smoothRates } from "../terminal/live.ts";
+import { renderLive } from "../terminal/live.ts";
 import { streamClosedSignal } from "../terminal/pipes.ts";
 import { type CommonOptions, deployedArgumentHelp, deployedCommand, openSession } from "../terminal/session.ts";
 

@@ -1,6 +1,6 @@
 import { EnvironmentError } from "../../schema/errors.ts";
 import { confirm } from "../terminal/confirm.ts";
-import type { CommonOptions, Session } from "../terminal/session.ts";
+import type { CommandSession, CommonOptions } from "../terminal/session.ts";
 
 /** The options that `orrery eks up` and `orrery eks down` share. */
 export interface EksOptions extends CommonOptions {
@@ -13,7 +13,7 @@ export interface EksOptions extends CommonOptions {
  *
  * @throws EnvironmentError if the user declines or cannot be asked
  */
-export async function requireApproval(question: string, { yes }: EksOptions, session: Session): Promise<void> {
+export async function requireApproval(question: string, { yes }: EksOptions, session: CommandSession): Promise<void> {
   const answer = yes === true || (await confirm(question, session));
   if (answer === true) return;
   const reason = answer === undefined ? "there is no terminal to ask for approval" : "you declined";

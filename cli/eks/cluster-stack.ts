@@ -24,7 +24,7 @@ import {
 } from "../../engine/network/pulumi/stack-locks.ts";
 import { EnvironmentError, messageOf, RunFailure } from "../../schema/errors.ts";
 import { runTask } from "../../toolchain/progress.ts";
-import type { Session } from "../terminal/session.ts";
+import type { CommandSession } from "../terminal/session.ts";
 
 /** What an update would do, according to Pulumi. */
 export interface StackPreview {
@@ -54,7 +54,7 @@ const outputsSchema = z.object({
 export async function withDetachedStack(
   name: string,
   pulumi: PulumiSettings,
-  session: Session,
+  session: CommandSession,
   use: (stack: ClusterStack) => Promise<void>,
 ): Promise<void> {
   const folder = await mkdtemp(join(tmpdir(), "orrery-eks-"));
@@ -71,9 +71,9 @@ export async function withDetachedStack(
 export class ClusterStack {
   readonly name: string;
   readonly #pulumi: PulumiSettings;
-  readonly #session: Session;
+  readonly #session: CommandSession;
 
-  constructor(name: string, pulumi: PulumiSettings, session: Session) {
+  constructor(name: string, pulumi: PulumiSettings, session: CommandSession) {
     this.name = name;
     this.#pulumi = pulumi;
     this.#session = session;

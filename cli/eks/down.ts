@@ -5,7 +5,7 @@ import { pulumiFolder } from "../../engine/network/pulumi/project.ts";
 import { isEmptyState } from "../../engine/network/pulumi/stack-recovery.ts";
 import { preparePulumi } from "../../engine/run/prepare/target.ts";
 import { EnvironmentError, fileInputError, InputError, RunFailure } from "../../schema/errors.ts";
-import type { Session } from "../terminal/session.ts";
+import type { CommandSession } from "../terminal/session.ts";
 import { type EksOptions, requireApproval } from "./approval.ts";
 import { type ClusterStack, type ExportedState, withDetachedStack } from "./cluster-stack.ts";
 import { planDeletion } from "./deletion-plan.ts";
@@ -16,7 +16,7 @@ import { accountsIn, type ClusterLocation, controlPlanesIn, locationsIn } from "
  * Deletes a cluster with its network and repositories. It relies only on the stack's state, so that neither the
  * settings nor the program can block it. The settings stay, so that `orrery eks up` can create the cluster again.
  */
-export async function eksDown(options: EksOptions, session: Session): Promise<void> {
+export async function eksDown(options: EksOptions, session: CommandSession): Promise<void> {
   await withDetachedStack(options.stack, await preparePulumi(session), session, async (stack) => {
     await stack.recoverFromKill();
     // Reporting success here would hide a cluster that keeps costing money.
@@ -33,7 +33,12 @@ export async function eksDown(options: EksOptions, session: Session): Promise<vo
   });
 }
 
-async function deleteResources(stack: ClusterStack, state: ExportedState, options: EksOptions, session: Session) {
+async function deleteResources(
+  stack: ClusterStack,
+  state: ExportedState,
+  options: EksOptions,
+  session: CommandSession,
+) {
   const locations = locationsIn(state.deployment);
   let question = `Clear the state of the stack ${stack.name}?`;
   if (locations[0] !== undefined) {

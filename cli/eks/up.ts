@@ -20,7 +20,7 @@ import type { Changes } from "../../schema/load.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
 import { runTask } from "../../toolchain/progress.ts";
 import { readExperiment } from "../read-experiment.ts";
-import type { Session } from "../terminal/session.ts";
+import type { CommandSession } from "../terminal/session.ts";
 import { type EksOptions, requireApproval } from "./approval.ts";
 import { ClusterStack, type StackPreview } from "./cluster-stack.ts";
 import { changeSettings, SettingsFile } from "./settings-file.ts";
@@ -32,7 +32,7 @@ const documentationRanges = ["192.0.2.0/24", "198.51.100.0/24", "203.0.113.0/24"
  * Creates or changes a cluster, and publishes the images of the experiments in `files`. The settings are stored only
  * if the user approves the preview.
  */
-export async function eksUp(files: readonly string[], changes: Changes, options: EksOptions, session: Session) {
+export async function eksUp(files: readonly string[], changes: Changes, options: EksOptions, session: CommandSession) {
   const folder = await pulumiFolder("orrery-eks");
   const file = new SettingsFile(folder, options.stack);
   const before = await file.read();
@@ -84,7 +84,7 @@ export async function eksUp(files: readonly string[], changes: Changes, options:
 }
 
 /** Returns the images of the experiments that no registry has. */
-async function imagesToPublish(files: readonly string[], session: Session): Promise<ImageName[]> {
+async function imagesToPublish(files: readonly string[], session: CommandSession): Promise<ImageName[]> {
   const names = new Set<string>();
   for (const file of files) {
     const { experiment } = await readExperiment([file], session);
@@ -104,7 +104,12 @@ async function requireUnusedName({ name, region }: ClusterSettings): Promise<voi
 }
 
 /** Earlier contexts stay, because removing one deletes its repository, from which a deployed network may still pull. */
-async function addContexts(images: readonly ImageName[], folder: string, settings: ClusterSettings, session: Session) {
+async function addContexts(
+  images: readonly ImageName[],
+  folder: string,
+  settings: ClusterSettings,
+  session: CommandSession,
+) {
   const kept = hasContexts(folder) ? await readContexts(folder) : [];
   const work = {
     home: OrreryHome.fromEnvironment(),
@@ -116,7 +121,7 @@ async function addContexts(images: readonly ImageName[], folder: string, setting
   );
 }
 
-async function approve({ changes, cost }: StackPreview, place: string, options: EksOptions, session: Session) {
+async function approve({ changes, cost }: StackPreview, place: string, options: EksOptions, session: CommandSession) {
   const { console } = session;
   const affected = Object.entries(changes).filter(([, names]) => names.length > 0);
   console.info(`${place}:${affected.length === 0 ? " no changes" : ""}`);

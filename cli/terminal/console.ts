@@ -1,22 +1,15 @@
 import { stderr } from "node:process";
 import { styleText } from "node:util";
 import yoctoSpinner, { type Spinner } from "yocto-spinner";
+import { formatSeconds, maxListedMembers } from "../../analysis/report/format.ts";
+import type { ProgressEvent, Reporter } from "../../engine/events.ts";
+import { createReporter } from "../../engine/events.ts";
 import { lineProgress, type Progress, type ProgressStep } from "../../toolchain/progress.ts";
 
 /** The output of a command. Progress and messages go to standard error, and results to standard output. */
-export interface Console {
-  /** Reports long-running tasks, with a status line on a terminal and plain lines otherwise. */
-  readonly progress: Progress;
-  /** Prints an informational line. */
-  info(text: string): void;
-  /** Prints a warning. */
-  warn(text: string): void;
+export interface Console extends Reporter {
   /** Prints the command's result: `text` by default, or `data` with `--json`. */
   result(text: string, data: unknown): void;
-  /** Updates the status line on a terminal. It does nothing if the output is not a terminal. */
-  live(text: string): void;
-  /** Clears the status line. */
-  settle(): void;
   readonly terminal: boolean;
 }
 
@@ -29,23 +22,66 @@ export const terminalFormat = () => ({
 /** @param json Whether to print results as one JSON document */
 export function createConsole(json: boolean): Console {
   const terminal = stderr.isTTY === true && process.env.CI === undefined;
-  const write = (line: string) => void stderr.write(`${line}\n`);
-  const plainParts = () => ({
-    progress: lineProgress(write),
-    info: write,
-    warn: (text: string) => write(`warning: ${text}`),
-    live() {},
-    settle() {},
-  });
+  const display = terminal ? terminalDisplay() : logDisplay((line) => void stderr.write(`${line}\n`));
   return {
+    ...createReporter((event) => showEvent(event, display)),
     terminal,
     result: (text, data) =>
       void process.stdout.write(json ? `${JSON.stringify(data, null, 2)}\n` : text === "" ? "" : `${text}\n`),
-    ...(terminal ? terminalParts() : plainParts()),
   };
 }
 
-function terminalParts(): Omit<Console, "result" | "terminal"> {
+type StatusEvent = Extract<ProgressEvent, { type: "activity" | "pods" | "load" | "slots" }>;
+
+interface Display extends Pick<Reporter, "progress" | "info" | "warn" | "settle"> {
+  status(event: StatusEvent): void;
+}
+
+function showEvent(event: ProgressEvent, display: Display): unknown {
+  switch (event.type) {
+    case "message":
+      return display.info(event.text);
+    case "warning":
+      return display.warn(event.text);
+    case "note":
+      return display.progress.note(event.text);
+    case "task-started":
+      return display.progress.start(event.task, event.size);
+    case "task-advanced":
+      return display.progress.update(event.task, event.step);
+    case "task-done":
+      return display.progress.done(event.task, event.detail);
+    case "task-failed":
+      return display.progress.fail(event.task, event.reason);
+    case "idle":
+      return display.settle();
+    default:
+      return display.status(event);
+  }
+}
+
+/** The time between two lines of each kind in a log. */
+const logIntervalsMs = { pods: 15_000, load: 5_000, slots: 20_000 };
+
+/** Prints plain lines. A log cannot replace a status, so it gets only some of them. */
+export function logDisplay(write: (line: string) => void): Display {
+  const dueAtMs = { pods: 0, load: 0, slots: 0 };
+  return {
+    progress: lineProgress(write),
+    info: write,
+    warn: (text) => write(`warning: ${text}`),
+    settle() {},
+    status(event) {
+      if (event.type === "activity") return;
+      const isRare = event.type === "pods" && (event.total <= maxListedMembers || event.ready === event.total);
+      if (!isRare && Date.now() < dueAtMs[event.type]) return;
+      dueAtMs[event.type] = Date.now() + logIntervalsMs[event.type];
+      write(event.text);
+    },
+  };
+}
+
+function terminalDisplay(): Display {
   const line = new StatusLine();
   const started = new Map<string, number>();
   const seconds = (task: string) => ((Date.now() - (started.get(task) ?? Date.now())) / 1000).toFixed(1);
@@ -76,7 +112,7 @@ function terminalParts(): Omit<Console, "result" | "terminal"> {
     progress,
     info: (text) => line.print(text),
     warn: (text) => line.print(`${styleText("yellow", "warning")} ${text}`),
-    live: (text) => line.show(text),
+    status: ({ text }) => line.show(text),
     settle: () => line.hide(),
   };
 }
@@ -131,10 +167,4 @@ function describeStep(step: ProgressStep): string {
   const left = step.etaMs === undefined ? "" : `, ${formatSeconds(step.etaMs / 1000)} left`;
   const detail = step.detail === undefined ? "" : `  ${step.detail}`;
   return `${amount}${left}${detail}`;
-}
-
-/** Formats a duration, e.g. `85` as `1 min 25 s`. */
-export function formatSeconds(seconds: number): string {
-  const rounded = Math.ceil(seconds);
-  return rounded < 60 ? `${rounded} s` : `${Math.floor(rounded / 60)} min ${rounded % 60} s`;
 }

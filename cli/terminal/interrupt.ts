@@ -1,3 +1,5 @@
+import type { InterruptSignals } from "../../engine/session.ts";
+
 /** Thrown when the user interrupts a command, which then exits with code 130. */
 export class Interrupted extends Error {
   constructor() {
@@ -11,14 +13,6 @@ export class Interrupted extends Error {
  * already sent to the entire process group.
  */
 const duplicateSignalWindowMs = 500;
-
-/** The abort signals that an interrupt triggers. */
-export interface InterruptSignals {
-  /** Stops the command itself. */
-  readonly command: AbortSignal;
-  /** Stops child processes. It is not aborted if the terminal has already sent them SIGINT. */
-  readonly children: AbortSignal;
-}
 
 let signals: InterruptSignals | undefined;
 

@@ -1,11 +1,5 @@
 import { InvalidArgumentError, Option } from "commander";
-
-/** The number of networks that a command may run at once. */
-export type Parallelism = number | "auto";
-
-export interface ParallelOptions {
-  readonly parallel?: Parallelism;
-}
+import type { Parallelism } from "../../engine/session.ts";
 
 const maxSlots = 100;
 

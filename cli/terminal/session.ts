@@ -1,32 +1,23 @@
 import { type Command, InvalidArgumentError } from "commander";
+import type { RunOptions, Session, TargetOptions } from "../../engine/session.ts";
 import type { Changes } from "../../schema/load.ts";
 import { targetNames } from "../../targets/registry.ts";
 import { type Console, createConsole } from "./console.ts";
-import { type InterruptSignals, interruptSignals } from "./interrupt.ts";
+import { interruptSignals } from "./interrupt.ts";
 import { createPairParser, PairsCommand } from "./options.ts";
 
-/** The console and interrupt signals that every command receives. */
-export interface Session {
+/** The console, and the session with the engine whose events it displays. */
+export interface CommandSession extends Session {
   readonly console: Console;
-  readonly signals: InterruptSignals;
 }
 
-/** Options that many commands share. The ones defined by {@link targetCommand} select where to deploy. */
-export interface CommonOptions {
-  readonly target?: string;
-  readonly context?: string;
-  readonly image?: Readonly<Record<string, string>>;
-  readonly targetOption?: Readonly<Record<string, string>>;
+/** Options that many commands share. */
+export interface CommonOptions extends TargetOptions {
   readonly json?: boolean;
-  /** See {@link setOption}. */
-  readonly set?: Changes;
 }
 
 /** Options of commands that read or write results. */
-export interface ResultsOptions extends CommonOptions {
-  /** The results folder. */
-  readonly results: string;
-}
+export interface ResultsOptions extends CommonOptions, RunOptions {}
 
 /** Creates a command with the options that select a cluster. */
 export function targetCommand(name?: string): Command {
@@ -76,11 +67,6 @@ export const deployedCommand = (): Command => targetCommand().option(...setOptio
 
 export const freshOption = ["--fresh", "start a new network: first destroy the deployed one and all its data"] as const;
 
-/** Options of commands that deploy an experiment or preview its deployment. */
-export interface DeploymentOptions extends CommonOptions {
-  readonly discardData?: boolean;
-}
-
 /** Creates a command that deploys an experiment or previews its deployment. */
 export function deploymentCommand(): Command {
   return targetCommand()
@@ -101,11 +87,8 @@ function parseSetOption(text: string, before: Changes = {}): Changes {
   return { ...before, [path]: value };
 }
 
-/** Returns a session's progress reporter and abort signal, as options for long-running tasks. */
-export const workOptions = ({ console, signals }: Session) => ({ progress: console.progress, signal: signals.command });
-
 /** Creates the console and interrupt signals for a command. */
-export const openSession = ({ json = false }: CommonOptions): Session => ({
-  console: createConsole(json),
-  signals: interruptSignals(),
-});
+export function openSession({ json = false }: CommonOptions): CommandSession {
+  const console = createConsole(json);
+  return { console, reporter: console, signals: interruptSignals() };
+}

@@ -12,7 +12,7 @@ import { parseDuration } from "../../schema/units.ts";
 import { openInBrowser } from "./browser.ts";
 import { terminalFormat } from "./console.ts";
 import { parallelOption } from "./parallel-option.ts";
-import { type Session, setOption, targetCommand } from "./session.ts";
+import { type CommandSession, setOption, targetCommand } from "./session.ts";
 
 export interface StudyCommandOptions extends StudyOptions {
   readonly open?: boolean;
@@ -39,7 +39,7 @@ export async function runAndPrintStudy(
   study: LoadedStudy,
   file: string,
   options: StudyCommandOptions,
-  session: Session,
+  session: CommandSession,
 ): Promise<StudyRecord> {
   for (const warning of study.base.warnings) session.console.warn(formatProblem(warning));
   // Imported lazily, because it loads the Kubernetes client, which is slow.

@@ -18,11 +18,12 @@ import {
   topologyFigure,
   withMemberHistory,
 } from "../../analysis/report/html/members-section.ts";
+import type { LiveView } from "../../engine/run/load/live-view.ts";
+import { describeWait, liveView, smoothRates } from "../../engine/run/load/live-view.ts";
 import { formatNameList } from "../../schema/errors.ts";
 import type { Summary } from "../../schema/results/summary.ts";
 import type { RunStatus } from "../../schema/run/conductor-api.ts";
 import type { RunSpec } from "../../schema/run/spec.ts";
-import { describeWait, type LiveView, liveView, smoothRates } from "../terminal/live.ts";
 import type { JournalProgress, JournalReader } from "./follow-journal.ts";
 import { RenderThrottle } from "./render-throttle.ts";
 

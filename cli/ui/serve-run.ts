@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { sourceRoot } from "../../toolchain/source-root.ts";
 import { openInBrowser } from "../terminal/browser.ts";
-import type { Session } from "../terminal/session.ts";
+import type { CommandSession } from "../terminal/session.ts";
 
 /** How long the server stays up after the run, so that open pages receive the final result. */
 const lingerMs = 3_000;
@@ -18,7 +18,7 @@ const lingerMs = 3_000;
 export function serveRunPage(
   results: string,
   name: string,
-  { console, signals }: Session,
+  { console, signals }: CommandSession,
 ): (hasVerdict: boolean) => Promise<void> {
   const child = spawn(process.execPath, [join(sourceRoot, "cli/orrery.js"), "ui", name, "--results", results], {
     detached: true, // Otherwise Ctrl-C would stop the server before the run has shut down.

@@ -1,10 +1,10 @@
 import { existsSync } from "node:fs";
 import { join, relative } from "node:path";
-import type { Session } from "../../cli/terminal/session.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
 import type { Summary } from "../../schema/results/summary.ts";
 import type { ClusterRetryOptions } from "../network/cluster/retry.ts";
 import type { ExperimentStack } from "../network/pulumi/stack.ts";
+import type { Session } from "../session.ts";
 import { resultsName } from "../studies/slots/slot-names.ts";
 import type { RunJournal } from "./journal/journal.ts";
 import type { PreparedTarget } from "./prepare/target.ts";
@@ -49,17 +49,17 @@ export function runIdSequence(taken: readonly string[] = []): (now: Date) => str
 }
 
 /** Returns the retry options for requests after the load, so that one failed request does not lose the results. */
-export const retryOptions = ({ signals, console }: RunRequest): ClusterRetryOptions => ({
+export const retryOptions = ({ signals, reporter }: RunRequest): ClusterRetryOptions => ({
   signal: signals.command,
-  warn: console.warn,
+  warn: reporter.warn,
 });
 
 /** Prints how to recover the results after the command has failed. */
-export function warnWhereResultsAre({ results, loaded, run, console }: RunRequest): void {
+export function warnWhereResultsAre({ results, loaded, run, reporter }: RunRequest): void {
   const id = `${resultsName(loaded)}/${run}`;
   const folder = relative(process.cwd(), results);
   const argument = folder === "results" ? id : `${id} --results ${folder}`;
-  console.warn(
+  reporter.warn(
     existsSync(join(results, id))
       ? `the results of run ${run} are in ${join(folder, id)}; \`orrery report ${argument}\` judges them`
       : `the results of run ${run} are still in the cluster; \`orrery collect ${argument}\` fetches and judges them`,

@@ -4,12 +4,9 @@
  */
 
 import { resolve } from "node:path";
-import type { DeploymentOptions, Session } from "../../cli/terminal/session.ts";
-import { serveRunPage } from "../../cli/ui/serve-run.ts";
 import type { TargetConnection } from "../../components/cluster-target.ts";
 import { namespaceOf } from "../../components/names.ts";
 import { EnvironmentError, messageOf, RunFailure } from "../../schema/errors.ts";
-import { exitCodes } from "../../schema/exit-codes.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
 import type { NodeObservations } from "../../schema/results/node-incidents.ts";
 import type { RunStatus } from "../../schema/run/conductor-api.ts";
@@ -19,6 +16,7 @@ import { fileError, requireWritable } from "../../toolchain/file-errors.ts";
 import { retryClusterRequest } from "../network/cluster/retry.ts";
 import { requireWritableProject } from "../network/pulumi/project.ts";
 import { ExperimentStack } from "../network/pulumi/stack.ts";
+import type { Session, TargetOptions } from "../session.ts";
 import { requireNoSlotUser } from "../studies/slots/temporary-stacks.ts";
 import { requireInitialData } from "./check/initial-data.ts";
 import { requirePreflight, requireSupportedFaults } from "./check/preflight.ts";
@@ -40,7 +38,9 @@ import { attachToCluster, programConfig } from "./prepare/stack.ts";
 import { prepareRunningCluster, startClusterAndBuildImages } from "./prepare/target.ts";
 import { newRunId, type ReadyStack, type RunRequest, retryOptions, warnWhereResultsAre } from "./request.ts";
 
-export interface SetUpOptions extends DeploymentOptions {
+export interface SetUpOptions extends TargetOptions {
+  /** Destroys the deployed network if the experiment cannot use its data. */
+  readonly discardData?: boolean;
   /** Destroys the deployed network and its data once all checks have passed. */
   readonly fresh?: boolean;
   /** Keeps the mark of a temporary stack. Without it, the network belongs to the user from now on. */
@@ -52,60 +52,44 @@ export interface RunOnceOptions extends SetUpOptions {
   readonly results: string;
   /** Destroys the stack after the verdict, unless it was already deployed. */
   readonly destroy?: boolean;
-  /** Serves the web UI for this run. */
-  readonly ui?: boolean;
+  /** Receives the ID of the run, once its journal exists. */
+  readonly onStart?: (run: string) => void;
+  /** Receives the outcome before the network is destroyed. */
+  readonly onVerdict?: (outcome: RunOutcome) => void;
 }
 
-/**
- * Runs an experiment through all stages, prints the verdict and sets the exit code.
- *
- * @param printMore Prints additional output below the verdict
- */
-export async function runOnce(
-  loaded: LoadedExperiment,
-  options: RunOnceOptions,
-  session: Session,
-  printMore?: (outcome: RunOutcome) => void,
-): Promise<void> {
-  const { console } = session;
+/** Runs an experiment through all stages. */
+export async function runOnce(loaded: LoadedExperiment, options: RunOnceOptions, session: Session): Promise<void> {
+  const { reporter } = session;
   const results = resolve(options.results);
   await requireWritable(results, "Choose another results folder: --results <folder>.");
   await requireWritableProject();
   const run = newRunId(new Date());
-  const journal = await openJournal(results, loaded, run, console);
-  const closePage =
-    options.ui === true ? serveRunPage(results, `${loaded.experiment.name}/${run}`, session) : undefined;
-  let hasVerdict = false;
+  const journal = await openJournal(results, loaded, run, reporter);
+  options.onStart?.(run);
+  // Prepare, plan, check. If one of them fails, the run has not started and leaves no record.
+  const ready = await setUp(loaded, options, { ...session, reporter: journal.reporter }).catch(async (error) => {
+    journal.note({ failed: messageOf(error) });
+    journal.close();
+    await unmarkUncollected(results, loaded, run);
+    throw error;
+  });
+  const { stack, target } = ready;
+
+  // Deploy, load, collect, judge.
   try {
-    // Prepare, plan, check. If one of them fails, the run has not started and leaves no record.
-    const ready = await setUp(loaded, options, { ...session, console: journal.console }).catch(async (error) => {
-      journal.note({ failed: messageOf(error) });
-      journal.close();
-      await unmarkUncollected(results, loaded, run);
-      throw error;
-    });
-    const { stack, target } = ready;
-
-    // Deploy, load, collect, judge.
-    try {
-      const isDestroyedAfter = () => options.destroy === true && !ready.wasDeployed;
-      const outcome = await executeRun({ loaded, ...ready, run, results, journal, isDestroyedAfter, ...session });
-      (await import("./judge/judge.ts")).printVerdict(outcome, console);
-      printMore?.(outcome);
-      process.exitCode = exitCodes[outcome.summary.verdict];
-    } catch (error) {
-      if (!(error instanceof EnvironmentError)) console.warn(keptStackText(stack.name));
-      throw error;
-    } finally {
-      if (target.afterwards !== undefined) console.info(target.afterwards);
-    }
-    hasVerdict = true;
-
-    // Clean up.
-    if (options.destroy === true) await destroyAfterRuns(ready, session);
+    const isDestroyedAfter = () => options.destroy === true && !ready.wasDeployed;
+    const outcome = await executeRun({ loaded, ...ready, run, results, journal, isDestroyedAfter, ...session });
+    options.onVerdict?.(outcome);
+  } catch (error) {
+    if (!(error instanceof EnvironmentError)) reporter.warn(keptStackText(stack.name));
+    throw error;
   } finally {
-    await closePage?.(hasVerdict);
+    if (target.afterwards !== undefined) reporter.info(target.afterwards);
   }
+
+  // Clean up.
+  if (options.destroy === true) await destroyAfterRuns(ready, session);
 }
 
 /**
@@ -113,11 +97,11 @@ export async function runOnce(
  * `--fresh`, may destroy the deployed network.
  */
 export async function setUp(loaded: LoadedExperiment, given: SetUpOptions, session: Session): Promise<ReadyStack> {
-  const { console, signals } = session;
+  const { reporter, signals } = session;
 
   // Prepare and plan. If the cluster is already running, planning comes first, so that a change that loses data is
   // rejected before the slow image builds.
-  const { chosen, name, running } = await findCluster(loaded, given, console);
+  const { chosen, name, running } = await findCluster(loaded, given, reporter);
   if (given.slotOf === undefined) await requireNoSlotUser(name);
   await requireSupportedFaults(chosen, running, loaded.experiment);
   const planOn = (cluster: TargetConnection) =>
@@ -131,16 +115,16 @@ export async function setUp(loaded: LoadedExperiment, given: SetUpOptions, sessi
 
   // Check. The stack is created only after the preflight checks pass.
   const [existing] = await Promise.all([
-    ExperimentStack.open(name, target.pulumi, console),
-    requirePreflight(chosen, target.connection, plan, console),
+    ExperimentStack.open(name, target.pulumi, reporter),
+    requirePreflight(chosen, target.connection, plan, reporter),
   ]);
-  const stack = existing ?? (await ExperimentStack.create(name, target.pulumi, console));
+  const stack = existing ?? (await ExperimentStack.create(name, target.pulumi, reporter));
   await attachToCluster(stack, target.connection, session);
   await requireFreeNamespace(stack, target.connection, loaded.experiment.name);
-  if (data.changes.length > 0) describeData(data).forEach(console.info);
+  if (data.changes.length > 0) describeData(data).forEach(reporter.info);
   if (data.outcome === "discarded" && !(await stack.isEmpty())) {
     await requireImages(chosen.module, chosen.settings, plan.images); // The deployment would check this too late.
-    console.info(`destroying stack ${stack.name} and its data, to start a new network`);
+    reporter.info(`destroying stack ${stack.name} and its data, to start a new network`);
     await stack.destroy(signals);
   }
   await requireSupportedChange(stack, loaded.experiment);
@@ -152,16 +136,16 @@ export async function setUp(loaded: LoadedExperiment, given: SetUpOptions, sessi
 
 /** Runs the deploy, load, collect and judge stages, and records their progress in the run's journal. */
 export async function executeRun(request: RunRequest): Promise<RunOutcome> {
-  const { results, loaded, run, stack, console } = request;
+  const { results, loaded, run, stack, reporter } = request;
   const { connection } = request.target;
   const conductor = await conductorFor(request);
-  const journal = request.journal ?? (await openJournal(results, loaded, run, console));
-  const deployment = new RunDeployment({ ...request, console: journal.console, connection });
+  const journal = request.journal ?? (await openJournal(results, loaded, run, reporter));
+  const deployment = new RunDeployment({ ...request, reporter: journal.reporter, connection });
   let hasSucceeded = false;
   const recording = new AbortController();
   void recordPods(coreApi(kubeConfigOf(connection)), namespaceOf(loaded.experiment.name), journal, recording.signal);
   try {
-    await saveProjectCommit(request, console);
+    await saveProjectCommit(request, reporter);
 
     // Deploy. `orrery watch` and a resumed study find the run in the stack's configuration.
     await stack.configure({ run });
@@ -181,7 +165,7 @@ export async function executeRun(request: RunRequest): Promise<RunOutcome> {
     // Collect and judge while the drivers exit.
     deployed.catch((error: unknown) => {
       if (error === failure || request.signals.command.aborted) return;
-      console.warn(`run ${run} completed, but its deployment then failed: ${messageOf(error)}`);
+      reporter.warn(`run ${run} completed, but its deployment then failed: ${messageOf(error)}`);
     });
     journal.note({ doing: "collecting the results" });
     const outcome = await collectAndJudge(request, conductor, completed, nodes);

@@ -1,7 +1,6 @@
 /** Saves a deployed network to a file. See docs/decisions/0048-saved-networks.md. */
 
 import { allFinished } from "../../analysis/all-finished.ts";
-import type { Session } from "../../cli/terminal/session.ts";
 import type { TargetConnection } from "../../components/cluster-target.ts";
 import { namespaceOf } from "../../components/names.ts";
 import { EnvironmentError, fileInputError, formatNameList, messageOf } from "../../schema/errors.ts";
@@ -17,6 +16,7 @@ import { isReady } from "../network/cluster/pods.ts";
 import { hasUpgradedMembers } from "../network/pulumi/namespaces.ts";
 import { RunLock } from "../network/pulumi/run-lock.ts";
 import type { ExperimentStack } from "../network/pulumi/stack.ts";
+import type { Session } from "../session.ts";
 import { connectToConductor } from "./conductor-requests.ts";
 import { type DeployedNetwork, findSavedPods, readNetworkObjects } from "./network-state.ts";
 import { type AppendArchive, type SavedContent, writeSavedFile } from "./saved-file.ts";
@@ -52,7 +52,7 @@ export async function saveNetwork(request: SaveRequest, isAsIs: boolean): Promis
 
 /** Stops the members cleanly, saves the network, and waits until it has continued. */
 async function saveStoppedNetwork(request: SaveRequest, network: DeployedNetwork): Promise<Manifest> {
-  const { stack, path, console, signals } = request;
+  const { stack, path, reporter, signals } = request;
   const refuse: OnUnusable = (rule, fix) => {
     throw new EnvironmentError(`${stack.name} was not saved, because it could not be restored: ${rule}`, fix);
   };
@@ -66,31 +66,31 @@ async function saveStoppedNetwork(request: SaveRequest, network: DeployedNetwork
   const contentWith = await describeNetwork(request, network, refuse);
   const conductor = await connectToConductor(network, stack, signals.command);
   const manifest = await writeSavedFile(path, async (append) => {
-    console.info("reading a sample of the data");
+    reporter.info("reading a sample of the data");
     const sample = await conductor.readSample();
     const readers = await allFinished(pods.map((pod) => startReader(pod, signals.command)));
     return await whileStopped(pods, conductor.renewLease, request, async (isClean) =>
       contentWith({ sample, isClean, volumes: await copyVolumes(readers, append, request, refuse) }),
     );
   });
-  console.info(`${path} is complete; waiting for the members to start again`);
+  reporter.info(`${path} is complete; waiting for the members to start again`);
   await waitForRestart(pods, signals.command);
   return manifest;
 }
 
 /** Saves a network as it is. Its data is evidence, so the file is written even if it has no sample or cannot be restored. */
 export async function captureNetwork(request: SaveRequest): Promise<Manifest> {
-  const { stack, path, console, signals } = request;
+  const { stack, path, reporter, signals } = request;
   const network = deployedNetworkOf(request);
-  const warn: OnUnusable = (rule) => console.warn(`tar can open ${path}, but network.from will refuse it: ${rule}`);
+  const warn: OnUnusable = (rule) => reporter.warn(`tar can open ${path}, but network.from will refuse it: ${rule}`);
   const pods = await findSavedPods(network);
   const contentWith = await describeNetwork(request, network, warn);
   const conductor = await connectToConductor(network, stack, signals.command);
   return await writeSavedFile(path, async (append) => {
-    console.info("reading a sample of the data");
+    reporter.info("reading a sample of the data");
     const sample = await conductor.readSample().catch((error: unknown): SavedSample => {
       signals.command.throwIfAborted();
-      console.warn(`the file gets no sample of the data: ${messageOf(error)}`);
+      reporter.warn(`the file gets no sample of the data: ${messageOf(error)}`);
       return emptySample;
     });
     const readers = await allFinished(pods.map((pod) => startReader(pod, signals.command)));
@@ -136,10 +136,10 @@ async function describeNetwork(
 async function copyVolumes(
   readers: readonly VolumeReader[],
   append: AppendArchive,
-  { console, signals }: Session,
+  { reporter, signals }: Session,
   onUnusable: OnUnusable,
 ): Promise<SavedVolume[]> {
-  const progress = new TransferProgress("copying the volumes", { report: console.info, signal: signals.command });
+  const progress = new TransferProgress("copying the volumes", { report: reporter.info, signal: signals.command });
   const volumes: SavedVolume[] = [];
   for (const reader of readers) {
     const { pod, set, ordinal, object } = reader;

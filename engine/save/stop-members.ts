@@ -4,7 +4,6 @@ import { once } from "node:events";
 import { PassThrough } from "node:stream";
 import type { V1Pod } from "@kubernetes/client-node";
 import { allFinished } from "../../analysis/all-finished.ts";
-import type { Session } from "../../cli/terminal/session.ts";
 import { formatNameList, messageOf } from "../../schema/errors.ts";
 import { saveLeaseMs, stoppedImagePrefix } from "../../schema/saved/api.ts";
 import { coreApi, ifFound } from "../../targets/kube-client.ts";
@@ -12,6 +11,7 @@ import { runScript, waitForPod } from "../../targets/pod-script.ts";
 import { pidsFunction } from "../../workloads/conductor/faults/container-scripts.ts";
 import { killedExitCode } from "../../workloads/conductor/pod.ts";
 import { isReady } from "../network/cluster/pods.ts";
+import type { Session } from "../session.ts";
 import { programsOf, type SavedPod, strategicMerge, type VolumeReader } from "./volume-reader.ts";
 
 /**
@@ -22,23 +22,25 @@ import { programsOf, type SavedPod, strategicMerge, type VolumeReader } from "./
 export async function whileStopped<Result>(
   pods: readonly SavedPod[],
   renewLease: () => Promise<unknown>,
-  { console, signals }: Session,
+  { reporter, signals }: Session,
   body: (isClean: boolean) => Promise<Result>,
 ): Promise<Result> {
   await renewLease();
-  const warn = (error: unknown) => console.warn(`the conductor may restart the members early: ${messageOf(error)}`);
+  const warn = (error: unknown) => reporter.warn(`the conductor may restart the members early: ${messageOf(error)}`);
   const renewal = setInterval(() => void renewLease().catch(warn), saveLeaseMs / 5);
   try {
-    console.info(`stopping ${formatNameList(pods.map(({ pod }) => pod))}`);
+    reporter.info(`stopping ${formatNameList(pods.map(({ pod }) => pod))}`);
     const killed = (await allFinished(pods.map((pod) => stop(pod, signals.command)))).flat();
     if (killed.length > 0)
-      console.warn(`${formatNameList(killed)} did not exit on SIGTERM, so the file holds the data of a crash`);
+      reporter.warn(`${formatNameList(killed)} did not exit on SIGTERM, so the file holds the data of a crash`);
     return await body(killed.length === 0);
   } finally {
     clearInterval(renewal);
     await allFinished(
       pods.map(({ config, namespace, pod: name }) => ifFound(coreApi(config).deleteNamespacedPod({ namespace, name }))),
-    ).catch((error: unknown) => console.warn(`cannot restart the members, so the conductor does: ${messageOf(error)}`));
+    ).catch((error: unknown) =>
+      reporter.warn(`cannot restart the members, so the conductor does: ${messageOf(error)}`),
+    );
   }
 }
 

@@ -12,8 +12,8 @@ import {
 import { renderReproducerFile } from "../../analysis/fault-search/reproducer-file.ts";
 import { type BaseExperiment, describeSchedule, scheduleSettings } from "../../analysis/fault-search/schedule.ts";
 import { FaultSearch } from "../../analysis/fault-search/search.ts";
+import { formatSeconds } from "../../analysis/report/format.ts";
 import { writeAtomically } from "../../analysis/write-atomically.ts";
-import { formatSeconds } from "../../cli/terminal/console.ts";
 import { fileInputError } from "../../schema/errors.ts";
 import { violationName } from "../../schema/results/violation-names.ts";
 import type { LoadedStudy } from "../../schema/study/load.ts";

@@ -1,10 +1,10 @@
 import { findStudy, readStudy } from "../../analysis/study/folders.ts";
-import type { Console } from "../../cli/terminal/console.ts";
-import type { ResultsOptions } from "../../cli/terminal/session.ts";
 import { type LoadedStudy, needsOwnNetwork } from "../../schema/study/load.ts";
 import { type StudyRecord, startedRunsOf } from "../../schema/study/record.ts";
+import type { Reporter } from "../events.ts";
 import { stackName } from "../network/pulumi/find-stack.ts";
 import { storedSettings } from "../network/pulumi/stack-file.ts";
+import type { RunOptions } from "../session.ts";
 import { destroysAtEnd, type LifetimeOptions } from "./network-lifetime.ts";
 import { changedProgramsText, programDigests } from "./program-digests.ts";
 import { isStudyComplete, newStudyRecord } from "./study.ts";
@@ -15,8 +15,8 @@ import { isStudyComplete, newStudyRecord } from "./study.ts";
  */
 export async function initialRecord(
   study: LoadedStudy,
-  options: ResultsOptions & LifetimeOptions & { readonly restart?: boolean },
-  console: Pick<Console, "info">,
+  options: RunOptions & LifetimeOptions & { readonly restart?: boolean },
+  reporter: Pick<Reporter, "info">,
 ): Promise<StudyRecord> {
   const fresh = newStudyRecord(study, new Date());
   const folder = options.restart ? undefined : await findStudy(options.results, `${fresh.experiment}/${study.name}`);
@@ -31,7 +31,7 @@ export async function initialRecord(
     ? await programChange(study, earlier, options)
     : "the experiment, a file that it includes, the study's settings or the version of Orrery changed";
   if (reason === undefined) return earlier;
-  console.info(`starting from scratch, without the runs of ${earlier.study}/${earlier.id}: ${reason}`);
+  reporter.info(`starting from scratch, without the runs of ${earlier.study}/${earlier.id}: ${reason}`);
   const wouldDestroy = isSameStudy && destroysAtEnd(study, options);
   const inherits = earlier.wasDeployed === false && (wouldDestroy || (await holdsInterruptedRun(earlier, options)));
   return inherits ? { ...fresh, wasDeployed: false } : fresh;
@@ -41,7 +41,7 @@ export async function initialRecord(
 async function programChange(
   study: LoadedStudy,
   { programs }: StudyRecord,
-  options: ResultsOptions,
+  options: RunOptions,
 ): Promise<string | undefined> {
   if (programs === undefined) return "an earlier version of Orrery did not record which programs they tested";
   if (Object.keys(programs).length === 0) return undefined;
@@ -51,7 +51,7 @@ async function programChange(
 }
 
 /** Every command that deploys or destroys a stack resets its run, so a match shows that the user has not reused the stack. */
-async function holdsInterruptedRun(record: StudyRecord, options: ResultsOptions): Promise<boolean> {
+async function holdsInterruptedRun(record: StudyRecord, options: RunOptions): Promise<boolean> {
   const { run } = await storedSettings(stackName(record.experiment, options));
   return startedRunsOf(record).some((started) => started.run === run);
 }

@@ -2,10 +2,10 @@
 
 import { isValidApartFromFaults, violationFindings } from "../../analysis/fault-search/run-findings.ts";
 import { runsLeft } from "../../analysis/study/next-run.ts";
-import type { ParallelOptions } from "../../cli/terminal/parallel-option.ts";
 import type { Summary } from "../../schema/results/summary.ts";
 import { hasTwins, type LoadedStudy, needsOwnNetwork } from "../../schema/study/load.ts";
 import type { StudyRun } from "../../schema/study/record.ts";
+import type { ParallelOptions } from "../session.ts";
 
 export interface LifetimeOptions extends ParallelOptions {
   readonly budget?: number;

@@ -2,7 +2,6 @@
 
 import { hash } from "node:crypto";
 import { basename } from "node:path";
-import type { CommonOptions } from "../../cli/terminal/session.ts";
 import { bundleProjectCode } from "../../components/systems.ts";
 import { contentTag } from "../../images/archives.ts";
 import { imageOverrideOf } from "../../images/source.ts";
@@ -19,6 +18,7 @@ import { imageId } from "../../toolchain/docker-engine.ts";
 import { withStoredOptions } from "../network/pulumi/find-stack.ts";
 import { planFor } from "../run/plan/plan.ts";
 import { chooseTarget } from "../run/prepare/target.ts";
+import type { TargetOptions } from "../session.ts";
 
 /** Digests by a name that fits in a sentence, such as `image driver`. */
 export type ProgramDigests = Readonly<Record<string, string>>;
@@ -31,7 +31,7 @@ export type ProgramDigests = Readonly<Record<string, string>>;
  */
 export async function programDigests(
   experiments: readonly [LoadedExperiment, ...LoadedExperiment[]],
-  options: CommonOptions,
+  options: TargetOptions,
 ): Promise<ProgramDigests> {
   const chosen = await chooseTarget(await withStoredOptions(experiments[0].experiment.name, options));
   const digests: Record<string, string> = {};

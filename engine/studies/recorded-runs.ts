@@ -1,5 +1,4 @@
 import { inconclusiveText } from "../../analysis/fault-search/text.ts";
-import type { Console } from "../../cli/terminal/console.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
 import { violationName } from "../../schema/results/violation-names.ts";
 import { survived } from "../../schema/study/fault-search.ts";
@@ -11,6 +10,7 @@ import {
   type StudyRun,
   startedRunsOf,
 } from "../../schema/study/record.ts";
+import type { Reporter } from "../events.ts";
 import type { SlotPool } from "./slots/slot-pool.ts";
 import type { SlotProgress } from "./slots/slot-progress.ts";
 
@@ -31,12 +31,12 @@ export interface StudyRunner {
   recover(step: StudyStep): Promise<StudyRun | undefined>;
 }
 
-/** The dependencies of a study: its runner, record storage, console and clock. */
+/** The dependencies of a study: its runner, record storage, reporter and clock. */
 export interface StudyDependencies {
   readonly runner: StudyRunner;
   /** Saves the record after every change, so that a later command can resume from it. */
   readonly save: (record: StudyRecord) => Promise<void>;
-  readonly console: Pick<Console, "info" | "warn">;
+  readonly reporter: Pick<Reporter, "info" | "warn">;
   readonly now: () => Date;
   /** Returns true if this command must start no further run after the given one. */
   readonly stopsAfter?: (run: StudyRun) => Promise<boolean>;
@@ -51,10 +51,10 @@ export interface StudyDependencies {
 
 /** Keeps the record of a study up to date while its runs start and end. */
 export class RecordedRuns {
-  readonly #dependencies: Pick<StudyDependencies, "save" | "console">;
+  readonly #dependencies: Pick<StudyDependencies, "save" | "reporter">;
   #record: StudyRecord;
 
-  constructor(initialRecord: StudyRecord, dependencies: Pick<StudyDependencies, "save" | "console">) {
+  constructor(initialRecord: StudyRecord, dependencies: Pick<StudyDependencies, "save" | "reporter">) {
     this.#record = initialRecord;
     this.#dependencies = dependencies;
   }
@@ -74,7 +74,7 @@ export class RecordedRuns {
 
   /** Records and prints the end of a run, without saving. */
   finish(started: StartedRun, run: StudyRun | undefined, changes: Partial<StudyRecord> = {}): void {
-    if (run !== undefined) this.#dependencies.console.info(`  ${resultText(run)}`);
+    if (run !== undefined) this.#dependencies.reporter.info(`  ${resultText(run)}`);
     const running = this.running.filter((one) => one.run !== started.run);
     this.#update(running, { ...changes, runs: [...this.#record.runs, ...(run === undefined ? [] : [run])] });
   }

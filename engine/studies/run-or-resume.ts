@@ -2,9 +2,9 @@ import { resolve } from "node:path";
 import { allFinished } from "../../analysis/all-finished.ts";
 import { writeStudy } from "../../analysis/study/folders.ts";
 import { writeStudyReports } from "../../analysis/study/reports.ts";
-import type { ResultsOptions, Session } from "../../cli/terminal/session.ts";
 import { type LoadedStudy, needsOwnNetwork } from "../../schema/study/load.ts";
 import { type StudyRecord, type StudyRun, startedRunsOf } from "../../schema/study/record.ts";
+import type { RunOptions, Session } from "../session.ts";
 import { isFaultStudy, runSearch } from "./fault-search.ts";
 import { initialRecord } from "./initial-record.ts";
 import { destroysAtEnd, isFailureToKeep, type LifetimeOptions } from "./network-lifetime.ts";
@@ -16,7 +16,7 @@ import { runStudy } from "./study.ts";
 import { StudyRuns } from "./study-runs.ts";
 import { withSupportedFaults } from "./supported-faults.ts";
 
-export interface StudyOptions extends ResultsOptions, LifetimeOptions {
+export interface StudyOptions extends RunOptions, LifetimeOptions {
   /** The folder for the experiments that a fault search finds. */
   readonly found?: string;
   readonly restart?: boolean;
@@ -44,14 +44,14 @@ export async function runOrResumeStudy(
   const experiments = study.points.map(({ loaded }) => loaded);
   return await withClusterSlots({ parallel, experiments, options }, session, async (slots) => {
     const results = resolve(options.results);
-    const stored = new StoredStudy(results, await initialRecord(study, { ...options, results }, session.console));
+    const stored = new StoredStudy(results, await initialRecord(study, { ...options, results }, session.reporter));
     try {
       await slots.removeLeftovers(startedRunsOf(stored.record).map(({ slot }) => slot));
       const kept = await runInSlots({ study, file, options: { ...options, results }, stored }, slots, session);
       return { record: stored.record, page: resolve(stored.folder, "study.html"), kept };
     } finally {
       if (stored.record.runs.length > 0) await writeStudyReports(stored.folder, stored.record);
-      if (session.signals.command.aborted) session.console.info("run the same command to resume this study");
+      if (session.signals.command.aborted) session.reporter.info("run the same command to resume this study");
     }
   });
 }
@@ -67,7 +67,7 @@ interface OpenStudy {
 async function runInSlots(
   { study, file, options, stored }: OpenStudy,
   slots: ClusterSlots,
-  { console, signals }: Session,
+  { reporter, signals }: Session,
 ): Promise<string | undefined> {
   const isInherited = stored.record.wasDeployed === false;
   const runnerOf: (slot: number) => StudyRuns = slots.perSlot(
@@ -93,7 +93,7 @@ async function runInSlots(
         kept = { slot, stack: await runnerOf(slot).keep() };
       return kept !== undefined;
     },
-    console,
+    reporter,
     now: () => new Date(),
     budgetMs: options.budget,
     pool: slots.pool,

@@ -1,7 +1,6 @@
-import { plural } from "../../analysis/report/format.ts";
+import { formatSeconds, plural } from "../../analysis/report/format.ts";
 import { maxInvalidRuns, runsLeft, withRunning } from "../../analysis/study/next-run.ts";
 import { nextTimingOf, remainingScenarios, type ScenarioPlan } from "../../analysis/study/scenario-runs.ts";
-import { formatSeconds } from "../../cli/terminal/console.ts";
 import type { LoadedStudy } from "../../schema/study/load.ts";
 import { attemptsIn, matchesSettings, type StudyRecord, type StudyRun } from "../../schema/study/record.ts";
 import { blockGapMetricOf } from "../../schema/study/scenario-objectives.ts";
@@ -29,7 +28,7 @@ export async function runScenarios(
   const record = await executeStudy(study, initialRecord, source, dependencies);
   if (source.lacksBaseline(record.runs) && remainingScenarios(scenarioPlanOf(study), record.runs).length > 0) {
     const reason = `each new network must pass ${baselineScenario} first, and its last ${maxInvalidRuns} runs were invalid`;
-    dependencies.console.warn(`the card is incomplete: ${reason}`);
+    dependencies.reporter.warn(`the card is incomplete: ${reason}`);
   }
   return record;
 }

@@ -48,22 +48,22 @@ class StudyLoop {
   #isOverBudget = false;
 
   constructor(study: LoadedStudy, record: StudyRecord, source: RunSource, dependencies: StudyDependencies) {
-    const { console, pool, budgetMs = Number.POSITIVE_INFINITY } = dependencies;
+    const { reporter, pool, budgetMs = Number.POSITIVE_INFINITY } = dependencies;
     this.#study = study;
     this.#source = source;
     this.#dependencies = dependencies;
     this.#runs = new RecordedRuns(record, dependencies);
-    this.#pool = pool ?? new SlotPool({ console });
+    this.#pool = pool ?? new SlotPool({ reporter });
     this.#nextId = runIdSequence([...record.runs, ...this.#runs.running].map(({ run }) => run));
     this.#endMs = performance.now() + budgetMs;
   }
 
   async run(): Promise<StudyRecord> {
-    const { console, progress } = this.#dependencies;
+    const { reporter, progress } = this.#dependencies;
     if (progress !== undefined) progress.outlook = () => this.#source.outlook(this.#state());
     const recoveries = this.#runs.running.map((started) => [started.slot, () => this.#recover(started)] as const);
     await this.#pool.drain((slot) => this.#taskFor(slot), new Map(recoveries));
-    if (this.#isOverBudget) console.info("the time budget is used up; run the same command to continue");
+    if (this.#isOverBudget) reporter.info("the time budget is used up; run the same command to continue");
     return this.#runs.record;
   }
 
@@ -94,10 +94,10 @@ class StudyLoop {
     if (planned === undefined) return undefined;
     this.#isOverBudget = performance.now() + planned.loadMs + state.overheadMs > this.#endMs;
     if (this.#isOverBudget) return undefined;
-    const { console, progress } = this.#dependencies;
+    const { reporter, progress } = this.#dependencies;
     const place = state.slots > 1 ? ` in slot ${slot}` : "";
     const number = state.runs.length + state.running.length + 1;
-    console.info(`run ${number}${place}, ${this.#source.outlook(state)}: ${planned.text ?? planned.label}`);
+    reporter.info(`run ${number}${place}, ${this.#source.outlook(state)}: ${planned.text ?? planned.label}`);
     progress?.begin(slot, planned.label);
     this.#source.started?.(planned);
     // A resumed sweep continues on its network, which may be the user's.
@@ -124,7 +124,7 @@ class StudyLoop {
 
   #warnOfCpu(run: string): void {
     this.#hasWarnedOfCpu = true;
-    this.#dependencies.console.info(
+    this.#dependencies.reporter.info(
       `CPU was short for part of run ${run}; if runs are slow or invalid, lower --parallel`,
     );
   }
@@ -132,18 +132,18 @@ class StudyLoop {
   /** @throws the error of a run, unless the run may be repeated */
   #requireRepeatable(slot: number, error: unknown): undefined {
     if (this.#pool.discountsError(slot, error)) return;
-    const { console, signal } = this.#dependencies;
+    const { reporter, signal } = this.#dependencies;
     const mayRepeat = this.#source.repeatsAfterError === true && !this.#followsError && !signal?.aborted;
     if (!(mayRepeat && error instanceof RunFailure)) throw error;
     this.#followsError = true;
-    console.warn(`the run ended without a verdict, and is repeated on a new network: ${error.message}`);
+    reporter.warn(`the run ended without a verdict, and is repeated on a new network: ${error.message}`);
   }
 
   async #recover(started: StartedRun): Promise<void> {
-    const { console, runner, progress } = this.#dependencies;
+    const { reporter, runner, progress } = this.#dependencies;
     const { run, slot, settings } = started;
     const text = settingsText(settings).replaceAll(/\s*\n\s*/g, " ");
-    console.info(`${run} was in progress when the previous command stopped: ${text}`);
+    reporter.info(`${run} was in progress when the previous command stopped: ${text}`);
     progress?.begin(slot, `collecting ${run}`);
     await this.#finish(started, await runner.recover({ ...started, loaded: this.#study.experimentWith(settings) }));
     // Anything may have happened to the network between the two commands.

@@ -5,7 +5,6 @@ import { toLoadedRun } from "../../analysis/compare/runs.ts";
 import { runFindingsOf, violationFindings } from "../../analysis/fault-search/run-findings.ts";
 import { scenarioDetailsOf } from "../../analysis/study/scenario-details.ts";
 import { scenarioResultOf } from "../../analysis/study/scenario-runs.ts";
-import type { ResultsOptions } from "../../cli/terminal/session.ts";
 import { EnvironmentError, fileInputError, type InputError } from "../../schema/errors.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
 import { isTwin } from "../../schema/network/validators.ts";
@@ -23,6 +22,7 @@ import { planFor } from "../run/plan/plan.ts";
 import { chooseTarget } from "../run/prepare/target.ts";
 import type { RunRequest } from "../run/request.ts";
 import { resumeRun } from "../run/run.ts";
+import type { RunOptions } from "../session.ts";
 import { destroysAtEnd, isDestroyedAfter, type LifetimeOptions } from "./network-lifetime.ts";
 import { changedProgramsText, type ProgramDigests, programDigests } from "./program-digests.ts";
 import type { StudyRunner, StudyStep } from "./recorded-runs.ts";
@@ -44,7 +44,7 @@ export class StudyRuns extends StackRuns implements StudyRunner {
   readonly #history: StudyHistory;
   readonly #lifetime: LifetimeOptions;
 
-  constructor(study: LoadedStudy, options: ResultsOptions & LifetimeOptions, slot: Slot, history: StudyHistory) {
+  constructor(study: LoadedStudy, options: RunOptions & LifetimeOptions, slot: Slot, history: StudyHistory) {
     super(study.base, { ...options, destroy: destroysAtEnd(study, options) }, slot);
     this.#study = study;
     this.#history = history;
@@ -97,7 +97,7 @@ export class StudyRuns extends StackRuns implements StudyRunner {
     if (this.ownsData) return await this.destroyNetwork(loaded);
     const { name, network } = loaded.experiment;
     if (systemOf(network).hasBlocks) throw alreadyDeployedError(name, "the next run needs a new one, so the study");
-    this.slot.session.console.warn(
+    this.slot.session.reporter.warn(
       `the previous run had a violation or an error, which can affect the next run; the network is kept because it was deployed before the study`,
     );
   }
@@ -121,7 +121,7 @@ export class StudyRuns extends StackRuns implements StudyRunner {
   }
 
   async #collect(request: RunRequest): Promise<RunOutcome | undefined> {
-    const { loaded, run, console, stack, results } = request;
+    const { loaded, run, reporter, stack, results } = request;
     try {
       const outcome = (await stack.isEmpty()) ? undefined : await resumeRun(request);
       if (outcome === undefined) await unmarkUncollected(results, loaded, run);
@@ -129,7 +129,7 @@ export class StudyRuns extends StackRuns implements StudyRunner {
     } catch (error) {
       // If the command was killed during the deployment, the conductor may not exist.
       if (!(error instanceof ServiceUnreachable)) throw error;
-      console.warn(`${error.message}; the study continues without run ${run}`);
+      reporter.warn(`${error.message}; the study continues without run ${run}`);
       return undefined;
     }
   }
@@ -149,7 +149,7 @@ export class StudyRuns extends StackRuns implements StudyRunner {
     const chosen = await chooseTarget(await withStoredOptions(base.experiment.name, this.options));
     const distinct = new Map(points.map((point) => [deploymentKeyOf(point.loaded), point.loaded]));
     for (const one of distinct.values())
-      await requirePreflight(chosen, request.target.connection, await planFor(chosen, one), request.console);
+      await requirePreflight(chosen, request.target.connection, await planFor(chosen, one), request.reporter);
     return request;
   }
 

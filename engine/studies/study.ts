@@ -1,4 +1,4 @@
-import { plural } from "../../analysis/report/format.ts";
+import { formatSeconds, plural } from "../../analysis/report/format.ts";
 import {
   estimateRemainingWork,
   fitToBudget,
@@ -8,7 +8,6 @@ import {
   type StudyPlan,
 } from "../../analysis/study/next-run.ts";
 import { remainingScenarios } from "../../analysis/study/scenario-runs.ts";
-import { formatSeconds } from "../../cli/terminal/console.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
 import { hasTwins, type LoadedStudy, type StudyPoint } from "../../schema/study/load.ts";
 import { type StudyRecord, settingsText, studyRecordVersion } from "../../schema/study/record.ts";
@@ -73,7 +72,7 @@ export async function runStudy(
   initialRecord: StudyRecord,
   dependencies: StudyDependencies,
 ): Promise<StudyRecord> {
-  const { console, budgetMs } = dependencies;
+  const { reporter, budgetMs } = dependencies;
   const loadMs = ({ loaded }: StudyPoint): number => phasesMs(loaded);
   const fullPlan = planOf(study);
   const fitted = new Map<number, StudyPlan<StudyPoint & PlannedCombination>>();
@@ -85,8 +84,8 @@ export async function runStudy(
     return part;
   };
   const plan = planFor(1);
-  console.info(`study ${study.name}: ${outlookText(estimateRemainingWork(plan, initialRecord.runs, loadMs), plan)}`);
-  if (plan !== fullPlan) console.info("the full study exceeds its time budget: the ends of each range run first");
+  reporter.info(`study ${study.name}: ${outlookText(estimateRemainingWork(plan, initialRecord.runs, loadMs), plan)}`);
+  if (plan !== fullPlan) reporter.info("the full study exceeds its time budget: the ends of each range run first");
 
   const source: RunSource = {
     next({ number, previous }, { runs, running, slots }) {

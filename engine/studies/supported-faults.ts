@@ -1,5 +1,4 @@
 import { baseExperiment } from "../../analysis/fault-search/base-experiment.ts";
-import type { CommonOptions, Session } from "../../cli/terminal/session.ts";
 import type { WrittenFaultKind } from "../../schema/faults/faults.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
 import { type LoadedStudy, withoutFaults, withScenarios } from "../../schema/study/load.ts";
@@ -8,11 +7,12 @@ import { unsupportedFaults } from "../run/check/fault-support.ts";
 import { planFor } from "../run/plan/plan.ts";
 import { findCluster } from "../run/prepare/find-cluster.ts";
 import { startClusterAndBuildImages } from "../run/prepare/target.ts";
+import type { Session, TargetOptions } from "../session.ts";
 
 /** If Orrery chooses the faults of a study, starts the cluster and removes the faults that the cluster does not support. */
 export async function withSupportedFaults(
   study: LoadedStudy,
-  options: CommonOptions,
+  options: TargetOptions,
   session: Session,
 ): Promise<LoadedStudy> {
   const { scenarios = [], points } = study;
@@ -34,7 +34,7 @@ export async function withSupportedFaults(
   // The preflight checks will reject the study and list every reason.
   if (unsupported.size === kinds.length) return study;
   for (const [reason, entries] of Map.groupBy(unsupported, ([, reason]) => reason)) {
-    session.console.warn(`the search omits ${entries.map(([kind]) => kind).join(", ")} on this cluster: ${reason}`);
+    session.reporter.warn(`the search omits ${entries.map(([kind]) => kind).join(", ")} on this cluster: ${reason}`);
   }
   return withoutFaults(study, [...unsupported.keys()]);
 }
@@ -42,11 +42,11 @@ export async function withSupportedFaults(
 async function findUnsupported(
   loaded: LoadedExperiment,
   kinds: readonly WrittenFaultKind[],
-  options: CommonOptions,
+  options: TargetOptions,
   session: Session,
 ): Promise<Map<WrittenFaultKind, string>> {
   // Suppress info messages, because the first run prints the target anyway.
-  const { chosen } = await findCluster(loaded, options, { ...session.console, info: () => {} });
+  const { chosen } = await findCluster(loaded, options, { ...session.reporter, info: () => {} });
   const { connection } = await startClusterAndBuildImages(chosen, await planFor(chosen, loaded), session);
   return await unsupportedFaults(chosen, connection, loaded.experiment, kinds);
 }

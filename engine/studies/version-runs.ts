@@ -1,7 +1,6 @@
 /** Runs the versions of a bisection. No version starts on data that another version has written. */
+
 import { violationFindings } from "../../analysis/fault-search/run-findings.ts";
-import type { ParallelOptions } from "../../cli/terminal/parallel-option.ts";
-import type { CommonOptions, ResultsOptions, Session } from "../../cli/terminal/session.ts";
 import { namespaceOf } from "../../components/names.ts";
 import { fileInputError } from "../../schema/errors.ts";
 import { type LoadedExperiment, loadExperiment } from "../../schema/load.ts";
@@ -13,13 +12,14 @@ import { planFor } from "../run/plan/plan.ts";
 import { findCluster } from "../run/prepare/find-cluster.ts";
 import { startClusterAndBuildImages } from "../run/prepare/target.ts";
 import { runIdSequence } from "../run/request.ts";
+import type { ParallelOptions, RunOptions, Session, TargetOptions } from "../session.ts";
 import { programDigests } from "./program-digests.ts";
 import { isInvalidForLackOfCpu, withClusterSlots } from "./slots/cluster-slots.ts";
 import { SlotQueue } from "./slots/slot-queue.ts";
 import { type Slot, StackRuns } from "./slots/stack-runs.ts";
 import { abandonedStacks } from "./slots/temporary-stacks.ts";
 
-export interface VersionOptions extends ResultsOptions, ParallelOptions {
+export interface VersionOptions extends RunOptions, ParallelOptions {
   readonly destroy?: boolean;
   /** True if the versions are judged by their verdicts. Each run then has its own network. */
   readonly fails?: boolean;
@@ -116,15 +116,15 @@ async function withFreeName(
     const rule = `the networks ${name} and ${other} are already deployed, and each version needs a new network.`;
     throw fileInputError("name", rule, `Run \`orrery destroy ${other}\` if it is no longer needed.`);
   }
-  session.console.info(`the network ${name} is already deployed and keeps its data; the versions run as ${other}`);
+  session.reporter.info(`the network ${name} is already deployed and keeps its data; the versions run as ${other}`);
   return { base: renamed, options: inherited };
 }
 
-async function isInUse(loaded: LoadedExperiment, options: CommonOptions, session: Session): Promise<boolean> {
+async function isInUse(loaded: LoadedExperiment, options: TargetOptions, session: Session): Promise<boolean> {
   const stack = stackName(loaded.experiment.name, options);
   if ((await abandonedStacks(session)).some(({ name }) => name === stack)) return false;
   // Suppress info messages, because the first run prints the target anyway.
-  const { chosen, running } = await findCluster(loaded, options, { ...session.console, info: () => {} });
+  const { chosen, running } = await findCluster(loaded, options, { ...session.reporter, info: () => {} });
   // A stopped cluster may hold a network too.
   const cluster =
     running ?? (await startClusterAndBuildImages(chosen, await planFor(chosen, loaded), session)).connection;

@@ -1,7 +1,7 @@
 import { writeFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { vi } from "vitest";
-import { createConsole } from "../../cli/terminal/console.ts";
+import { createReporter } from "../../engine/events.ts";
 import { withSupportedFaults } from "../../engine/studies/supported-faults.ts";
 import { loadStudy } from "../../schema/study/load.ts";
 import { deployedState, fakeHome, fakePulumi } from "./stubs/fake-pulumi.ts";
@@ -23,13 +23,13 @@ export async function searchOnArm(range: string) {
   const written = await loadStudy(file);
   const warnings: string[] = [];
   const { signal } = new AbortController();
-  const console = { ...createConsole(true), warn: (text: string) => void warnings.push(text) };
+  const reporter = { ...createReporter(() => {}), warn: (text: string) => void warnings.push(text) };
   const image = Object.fromEntries(
     ["kv", "driver", "shell", "fault-agent"].map((name) => [name, `example.org/${name}:1`]),
   );
   const options = { context: "it", image, targetOption: { networkFaults: "chaos-mesh" } };
   const study = await withSupportedFaults(written, options, {
-    console,
+    reporter,
     signals: { command: signal, children: signal },
   });
   return { written, study, warnings };

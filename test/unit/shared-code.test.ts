@@ -37,6 +37,11 @@ test("shared code does not refer to any preset by name", async () => {
   expect(await linesMatching(new RegExp(`["./](${names})\\b|\\b(${names}): `), files)).toEqual([]);
 });
 
+test("the engine and the library leave the output, the signals and the exit code to their caller", async () => {
+  const pattern = /process\.(std(in|out|err)|exit|on\b|once\b)|"node:(process|tty)"/;
+  expect(await linesMatching(pattern, globSync("{engine,library}/**/*.ts"))).toEqual([]);
+});
+
 /** These files may name checkers, because they define released formats or interfaces with checker-specific fields. */
 const formats = [
   "schema/results/summary.ts",

@@ -1,6 +1,6 @@
 /** Finds the pods, containers and ports that a command names. It needs no stack outputs, so it works after a failed deployment. */
+
 import type { KubeConfig, V1Pod } from "@kubernetes/client-node";
-import type { CommonOptions } from "../../../cli/terminal/session.ts";
 import { instanceLabel, orreryLabelSelector } from "../../../components/kubernetes/labels.ts";
 import { namespaceOf } from "../../../components/names.ts";
 import { EnvironmentError, fileInputError } from "../../../schema/errors.ts";
@@ -9,10 +9,11 @@ import { coreApi, kubeConfigOf, withClusterErrors } from "../../../targets/kube-
 import { runningCluster } from "../../../targets/registry.ts";
 import { longRunningContainers, longRunningStatuses } from "../../../workloads/conductor/pod.ts";
 import { chooseTarget } from "../../run/prepare/target.ts";
+import type { TargetOptions } from "../../session.ts";
 import { findExperiment } from "../pulumi/find-stack.ts";
 import { containerStateText } from "./pod-text.ts";
 
-export interface PodOptions extends CommonOptions {
+export interface PodOptions extends TargetOptions {
   /** An experiment file, or the name of an experiment or its stack. */
   readonly experiment?: string | undefined;
   readonly namespace?: string;
@@ -21,7 +22,7 @@ export interface PodOptions extends CommonOptions {
 /** Connects to the cluster of an experiment or, without one, to the cluster that the options select. */
 export async function connectToExperiment(
   argument: string | undefined,
-  given: CommonOptions,
+  given: TargetOptions,
 ): Promise<{ readonly config: KubeConfig; readonly experiment: string | undefined }> {
   const found = argument === undefined ? undefined : await findExperiment(argument, given);
   const { name: target, settings } = await chooseTarget(found?.options ?? given);

@@ -1,5 +1,4 @@
 import { existsSync } from "node:fs";
-import type { CommonOptions, Session } from "../../../cli/terminal/session.ts";
 import type { TargetConnection } from "../../../components/cluster-target.ts";
 import { fileInputError } from "../../../schema/errors.ts";
 import { standardInput } from "../../../schema/files/text-file.ts";
@@ -7,11 +6,12 @@ import { loadExperiment, nameOfExperiment } from "../../../schema/load.ts";
 import { runningCluster } from "../../../targets/registry.ts";
 import { OrreryHome } from "../../../toolchain/home.ts";
 import { preparePulumi, targetName } from "../../run/prepare/target.ts";
+import type { Session, TargetOptions } from "../../session.ts";
 import { ExperimentStack } from "./stack.ts";
 import { storedSettings } from "./stack-file.ts";
 
 /** Returns the stack name: `<experiment>-<target>`, or `<experiment>-context-<context>` for a kubeconfig context. */
-export function stackName(experiment: string, options: CommonOptions): string {
+export function stackName(experiment: string, options: TargetOptions): string {
   return `${experiment}${stackSuffix({ target: targetName(options), context: options.context })}`;
 }
 
@@ -19,7 +19,7 @@ export function stackName(experiment: string, options: CommonOptions): string {
  * Returns the command's options, with the images and target options defaulting to those stored in the experiment's
  * stack.
  */
-export async function withStoredOptions<Options extends CommonOptions>(
+export async function withStoredOptions<Options extends TargetOptions>(
   experiment: string,
   options: Options,
 ): Promise<Options> {
@@ -39,7 +39,7 @@ const isFile = (argument: string): boolean =>
  * experiment is validated as for `run`, so that a misspelled `--set name=…` does not select the stack with the name
  * from the file.
  */
-async function resolveName(argument: string, { set }: CommonOptions): Promise<string> {
+async function resolveName(argument: string, { set }: TargetOptions): Promise<string> {
   if (isFile(argument)) {
     return set === undefined ? await nameOfExperiment(argument) : (await loadExperiment(argument, set)).experiment.name;
   }
@@ -56,7 +56,7 @@ async function resolveName(argument: string, { set }: CommonOptions): Promise<st
  *
  * @returns the experiment's name and the options that select its cluster
  */
-export async function findExperiment<Options extends CommonOptions>(
+export async function findExperiment<Options extends TargetOptions>(
   argument: string,
   options: Options,
 ): Promise<{ readonly name: string; readonly options: Options }> {
@@ -93,14 +93,14 @@ export async function locateStack(
 
 /** Opens a stack without touching a cluster, or returns undefined if there is none of this name. */
 export const openStack = async (name: string, session: Session): Promise<ExperimentStack | undefined> =>
-  await ExperimentStack.open(name, await preparePulumi(session), session.console);
+  await ExperimentStack.open(name, await preparePulumi(session), session.reporter);
 
 /** Returns the only existing stack, for commands whose experiment argument is optional. Copies in slots do not count. */
 export async function onlyStack(session: Session): Promise<ExperimentStack> {
   const pulumi = await preparePulumi(session);
   const originals = (await ExperimentStack.names(pulumi)).map(async (one) => (await storedSettings(one)).slotOf ?? one);
   const [name, ...others] = new Set(await Promise.all(originals));
-  const stack = name === undefined ? undefined : await ExperimentStack.open(name, pulumi, session.console);
+  const stack = name === undefined ? undefined : await ExperimentStack.open(name, pulumi, session.reporter);
   if (stack === undefined) throw fileInputError("", "there is no stack here.", "`orrery run` creates one.");
   if (others.length === 0) return stack;
   const rule = `there are the stacks ${[name, ...others].join(", ")}.`;
@@ -108,14 +108,14 @@ export async function onlyStack(session: Session): Promise<ExperimentStack> {
 }
 
 /** Opens the stack for an argument that is an experiment file, an experiment name or a stack name. */
-export async function findStack(argument: string, options: CommonOptions, session: Session): Promise<ExperimentStack> {
+export async function findStack(argument: string, options: TargetOptions, session: Session): Promise<ExperimentStack> {
   const ignoredOptions = { "--image": options.image, "--target-option": options.targetOption };
   for (const [flag, given] of Object.entries(ignoredOptions)) {
-    if (given !== undefined) session.console.warn(`${flag} is ignored: the stack keeps its deployed settings`);
+    if (given !== undefined) session.reporter.warn(`${flag} is ignored: the stack keeps its deployed settings`);
   }
   const ofExperiment = stackName(await resolveName(argument, options), options);
   const pulumi = await preparePulumi(session);
-  const open = async (name: string) => await ExperimentStack.open(name, pulumi, session.console);
+  const open = async (name: string) => await ExperimentStack.open(name, pulumi, session.reporter);
   const isKnown = async (name: string) => (await storedSettings(name)).target !== undefined;
   const isOfExperiment = await isKnown(ofExperiment);
   const isName = !isFile(argument) && (!isOfExperiment || (await isKnown(argument)));

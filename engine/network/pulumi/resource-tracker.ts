@@ -1,8 +1,8 @@
 import type { EngineEvent } from "@pulumi/pulumi/automation/index.js";
-import type { Console } from "../../../cli/terminal/console.ts";
+import type { Reporter } from "../../events.ts";
 
 /** Returns an engine event handler that shows which resources are in progress. */
-export function resourceTracker(console: Console): (event: EngineEvent) => void {
+export function resourceTracker(reporter: Reporter): (event: EngineEvent) => void {
   const pending = new Map<string, string>();
   let done = 0;
   return ({ resourcePreEvent, resOutputsEvent, resOpFailedEvent }) => {
@@ -13,7 +13,7 @@ export function resourceTracker(console: Console): (event: EngineEvent) => void 
     const after = resOutputsEvent?.metadata ?? resOpFailedEvent?.metadata;
     if (after !== undefined && pending.delete(after.urn)) done += 1;
     const current = [...pending.values()].at(-1);
-    if (current !== undefined) console.live(`resources: ${done} done, ${pending.size} in progress: ${current}`);
+    if (current !== undefined) reporter.live(`resources: ${done} done, ${pending.size} in progress: ${current}`);
   };
 }
 

@@ -1,8 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
 import type { EngineEvent } from "@pulumi/pulumi/automation/index.js";
-import type { Console } from "../../../cli/terminal/console.ts";
-import type { InterruptSignals } from "../../../cli/terminal/interrupt.ts";
 import type { TargetConnection } from "../../../components/cluster-target.ts";
 import { namespaceOf } from "../../../components/names.ts";
 import { EnvironmentError, messageOf, RunFailure } from "../../../schema/errors.ts";
@@ -10,7 +8,9 @@ import type { LoadedExperiment } from "../../../schema/load.ts";
 import type { RecordedStack } from "../../../stacks/replay.ts";
 import { coreApi, kubeConfigOf } from "../../../targets/kube-client.ts";
 import { isPreviousDeploymentGone, requireDeletable } from "../../../targets/stack-location.ts";
+import type { Reporter } from "../../events.ts";
 import { imagesIn } from "../../run/deploy/refused-image.ts";
+import type { InterruptSignals } from "../../session.ts";
 import { removeRunObjects } from "../cluster/run-objects.ts";
 import { restoreCheckpoint } from "./checkpoint.ts";
 import { clusterAccessIn, deployedLocationIn, withClusterAccess } from "./deployed-location.ts";
@@ -55,15 +55,15 @@ export type StackPresence = "nothing" | "deployed" | "lost" | "lost elsewhere";
 export class ExperimentStack {
   readonly name: string;
   readonly #settings: PulumiSettings;
-  readonly #console: Console;
+  readonly #reporter: Reporter;
   readonly #store: StackStore;
   /** True if this object has selected the stack. */
   #isSelected = false;
 
-  private constructor(name: string, settings: PulumiSettings, console: Console) {
+  private constructor(name: string, settings: PulumiSettings, reporter: Reporter) {
     this.name = name;
     this.#settings = settings;
-    this.#console = console;
+    this.#reporter = reporter;
     this.#store = new StackStore(name, settings);
   }
 
@@ -74,9 +74,9 @@ export class ExperimentStack {
   }
 
   /** Opens a stack, or returns undefined if no stack has this name. */
-  static async open(name: string, settings: PulumiSettings, console: Console): Promise<ExperimentStack | undefined> {
+  static async open(name: string, settings: PulumiSettings, reporter: Reporter): Promise<ExperimentStack | undefined> {
     await restoreCheckpoint(name, settings.env.PULUMI_BACKEND_URL);
-    const stack = new ExperimentStack(name, settings, console);
+    const stack = new ExperimentStack(name, settings, reporter);
     try {
       await stack.#store.read();
       return stack;
@@ -86,9 +86,9 @@ export class ExperimentStack {
     }
   }
 
-  static async create(name: string, settings: PulumiSettings, console: Console): Promise<ExperimentStack> {
+  static async create(name: string, settings: PulumiSettings, reporter: Reporter): Promise<ExperimentStack> {
     await requireOwnStackFile(name);
-    const stack = new ExperimentStack(name, settings, console);
+    const stack = new ExperimentStack(name, settings, reporter);
     await stack.#store.pulumi(["stack", "init"]);
     stack.#isSelected = true;
     return stack;
@@ -227,7 +227,7 @@ export class ExperimentStack {
     const hasFailed = hasFailedRun || (!(await this.isEmpty()) && (await this.#store.hasFailed()));
     const isLost = (await this.presence(cluster)) === "lost";
     if (isLost)
-      this.#console.info(`the resources of stack ${this.name} no longer exist in the cluster; deploying from scratch`);
+      this.#reporter.info(`the resources of stack ${this.name} no longer exist in the cluster; deploying from scratch`);
     const isUpgraded = !isLost && (await this.#isUpgraded(cluster));
     if (wasKilled || hasFailed || isLost || isUpgraded) {
       await this.#refresh(signals);
@@ -239,7 +239,7 @@ export class ExperimentStack {
     const recordImages = ({ resourcePreEvent }: EngineEvent) => {
       for (const image of imagesIn(resourcePreEvent?.metadata.new?.inputs)) images?.add(image);
     };
-    const transfer = { report: this.#console.info, signal: AbortSignal.any([signals.command, signals.children]) };
+    const transfer = { report: this.#reporter.info, signal: AbortSignal.any([signals.command, signals.children]) };
     await withInlineProgram(loaded, (program) => this.#change("up", signals, recordImages, program), transfer);
   }
 
@@ -254,7 +254,7 @@ export class ExperimentStack {
     const access = clusterAccessIn(deployment);
     const place = deployedLocationIn(this.name, deployment) ?? (access && { stack: this.name, access });
     if (place !== undefined && !(await requireDeletable(place))) {
-      this.#console.info(`the resources and data of stack ${this.name} no longer exist`);
+      this.#reporter.info(`the resources and data of stack ${this.name} no longer exist`);
       await this.clearState(signals);
       return;
     }
@@ -264,7 +264,7 @@ export class ExperimentStack {
     const onEvent = () => {
       deletion ??= startNamespaceDeletion(deployment); // By the first event, pulumi has locked the stack.
     };
-    await withDeletionDiagnostics(deployment, this.#console.warn, () => this.#change("destroy", signals, onEvent));
+    await withDeletionDiagnostics(deployment, this.#reporter.warn, () => this.#change("destroy", signals, onEvent));
     await deletion;
   }
 
@@ -274,14 +274,14 @@ export class ExperimentStack {
   }
 
   #logPlugin(): void {
-    this.#console.info(`Kubernetes plugin: ${this.#settings.pluginText}`);
+    this.#reporter.info(`Kubernetes plugin: ${this.#settings.pluginText}`);
   }
 
   /** Returns true if a run has changed the members' version, which the stack's state may not reflect. */
   async #isUpgraded(cluster: TargetConnection): Promise<boolean> {
     const namespace = namespaceIn((await this.#store.read()).deployment);
     if (namespace === undefined || !(await hasUpgradedMembers(cluster, namespace.name))) return false;
-    this.#console.info("a run upgraded the members; the next deployment restores the experiment's version");
+    this.#reporter.info("a run upgraded the members; the next deployment restores the experiment's version");
     return true;
   }
 
@@ -299,11 +299,11 @@ export class ExperimentStack {
     const recovered = recoverState(deployment);
     if (recovered !== undefined) {
       const { interrupted, unknown } = recovered;
-      this.#console.warn(
+      this.#reporter.warn(
         `a command on stack ${this.name} was interrupted at ${interrupted.join(", ")}; refreshing the state from the cluster`,
       );
       for (const urn of unknown) {
-        this.#console.warn(`${urn} may exist; check the cluster, then run \`pulumi refresh\` to resolve it`);
+        this.#reporter.warn(`${urn} may exist; check the cluster, then run \`pulumi refresh\` to resolve it`);
       }
     }
     const known = recovered?.deployment ?? deployment;
@@ -335,7 +335,7 @@ export class ExperimentStack {
             `\`orrery pods -e ${this.name}\` shows the pods that remain; run the command again once they are gone.`,
         );
       }
-      this.#console.live(`waiting until Kubernetes has deleted ${names}`);
+      this.#reporter.live(`waiting until Kubernetes has deleted ${names}`);
       await delay(1_000, undefined, { signal: signals.command });
       const only = leaving.flatMap((urn) => ["--target", urn]);
       await this.#change("refresh", signals, undefined, only);
@@ -349,7 +349,7 @@ export class ExperimentStack {
     onEvent: (event: EngineEvent) => void = () => {},
     options: readonly string[] = [],
   ): Promise<void> {
-    const track = resourceTracker(this.#console);
+    const track = resourceTracker(this.#reporter);
     await this.#runOperation([verb, "--yes", "--skip-preview", ...options], signals, (event) => {
       track(event);
       onEvent(event);
@@ -391,7 +391,7 @@ export class ExperimentStack {
   /** Removes the stale lock of a command that has exited. */
   async #unlock(holders: readonly LockHolder[]): Promise<void> {
     requireStaleLock(this.name, holders);
-    this.#console.warn(`stack ${this.name} was left locked by an interrupted command; removed the stale lock`);
+    this.#reporter.warn(`stack ${this.name} was left locked by an interrupted command; removed the stale lock`);
     await this.#store.pulumi(["cancel", "--yes"]);
   }
 }

@@ -1,20 +1,22 @@
-import type { Session } from "../../../cli/terminal/session.ts";
 import type { LoadedExperiment } from "../../../schema/load.ts";
 import { hasInitialData, savedNetworkOf } from "../../../schema/saved/layout.ts";
+import type { Session } from "../../session.ts";
 
 /** @throws InputError if the data that a new network starts from cannot be used */
 export async function requireInitialData(
   { experiment: { network } }: LoadedExperiment,
-  { console, signals }: Session,
+  { reporter, signals }: Session,
 ): Promise<void> {
   if (!hasInitialData(network)) return;
   const { verifyInitialData } = await import("../../../stacks/restore/verify.ts"); // It loads slowly.
-  await verifyInitialData(network, { report: console.info, signal: signals.command });
+  await verifyInitialData(network, { report: reporter.info, signal: signals.command });
   const manifest = savedNetworkOf(network)?.manifest;
   if (manifest === undefined) return;
   const { finalHeight } = manifest.sample;
   const height = finalHeight === undefined ? "" : `, at height ${finalHeight}`;
   const stop = manifest.isClean ? "" : ", without a clean stop";
   const setup = manifest.genesis.hasSetup ? "; setup does not run again" : "";
-  console.info(`starting from ${manifest.names.at(-1)} as it was saved at ${manifest.savedAt}${height}${stop}${setup}`);
+  reporter.info(
+    `starting from ${manifest.names.at(-1)} as it was saved at ${manifest.savedAt}${height}${stop}${setup}`,
+  );
 }

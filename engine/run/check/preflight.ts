@@ -1,5 +1,4 @@
 import type { KubeConfig } from "@kubernetes/client-node";
-import type { Console } from "../../../cli/terminal/console.ts";
 import type { ClusterTarget, TargetConnection, TargetTraits } from "../../../components/cluster-target.ts";
 import { agentNamespaceOf, namespaceOf } from "../../../components/names.ts";
 import type { DeploymentPlan } from "../../../components/plan.ts";
@@ -25,6 +24,7 @@ import { resourceRequirementsOf } from "../../../targets/preflight/resource-requ
 import { powerFaultCheck } from "../../../targets/preflight/volume-file-systems.ts";
 import { targetTraits } from "../../../targets/registry.ts";
 import type { Check } from "../../../toolchain/doctor.ts";
+import type { Reporter } from "../../events.ts";
 import { type ChosenTarget, defaultTarget } from "../prepare/target.ts";
 import { earlyFaultChecks, linkFaultChecks } from "./fault-support.ts";
 
@@ -148,18 +148,18 @@ export async function requirePreflight(
   chosen: ChosenTarget,
   connection: TargetConnection,
   plan: DeploymentPlan,
-  console: Pick<Console, "warn">,
+  reporter: Pick<Reporter, "warn">,
 ): Promise<void> {
   const checks = await preflightChecks(chosen, connection, plan);
   for (const { name, status, found, needed } of checks) {
-    if (name === architectureCheckName && status === "warn") console.warn(`${found}; needed: ${needed}`);
+    if (name === architectureCheckName && status === "warn") reporter.warn(`${found}; needed: ${needed}`);
   }
   const cluster = `context "${connection.context}"`;
   requirePassed(checks, plan.experiment, cluster);
   const linkChecks = await linkFaultChecks(chosen, connection, plan.experiment);
   requirePassed(linkChecks, plan.experiment, cluster);
   for (const { name, status, found } of linkChecks) {
-    if (status === "warn") console.warn(`${name}: ${found}`);
+    if (status === "warn") reporter.warn(`${name}: ${found}`);
   }
 }
 

@@ -30,7 +30,7 @@ export async function collect(
   completed: RunStatus,
   nodes: NodeObservations,
 ): Promise<CollectedRun> {
-  const { loaded, run, console } = request;
+  const { loaded, run, reporter } = request;
   const kubeconfig = kubeConfigOf(request.target.connection);
   const namespace = namespaceOf(loaded.experiment.name);
   const folder = join(request.results, resultsName(loaded), run);
@@ -52,13 +52,13 @@ export async function collect(
     createTelemetryClient(kubeconfig, namespace),
     loaded.experiment,
     { run, window },
-    console.warn,
+    reporter.warn,
   );
   const described = { "environment.json": jsonText(environment) };
   const filter = await createFileFilter(request);
   await conductor.collect(folder, { "experiment.yaml": loaded.source, ...described, ...observed }, retry, filter);
   const connectorLocations = await locateConnectorExceptions(folder, loaded.experiment).catch((error: unknown) => {
-    console.warn(`cannot find the source lines of the connector's exceptions: ${messageOf(error)}`);
+    reporter.warn(`cannot find the source lines of the connector's exceptions: ${messageOf(error)}`);
   });
   if (connectorLocations !== undefined) {
     await writeAtomically(join(folder, "environment.json"), jsonText({ ...environment, connectorLocations }));
@@ -80,7 +80,7 @@ async function createFileFilter(request: RunRequest): Promise<FileFilter> {
     const result = keepsLogs
       ? "The logs are saved unchanged, and captures are not saved"
       : "Logs and captures are not saved";
-    request.console.warn(
+    request.reporter.warn(
       `you may not list the namespace's Secrets, so their keys cannot be removed from the members' output. ${result}`,
     );
     return (path, body) => (!isMemberOutput(path) || (keepsLogs && path === logFile) ? body : undefined);

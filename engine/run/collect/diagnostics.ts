@@ -24,12 +24,12 @@ export async function collectDiagnostics(
   { summary, completeRun }: Analysis,
 ): Promise<void> {
   if (summary.verdict === "pass" || summary.started === null) return;
-  const { console } = request;
+  const { reporter } = request;
   const problem = completeRun?.spec.logs?.isBestEffort && completeRun.conductor.logs?.problem;
-  if (problem) console.warn(`some of the members' log lines may be missing: ${problem}`);
+  if (problem) reporter.warn(`some of the members' log lines may be missing: ${problem}`);
   // The volumes come first, because saving the stacks of Go programs ends them.
   if (summary.verdict === "fail" && request.loaded.experiment.capture?.volumes) await captureVolumes(request, folder);
-  console.info("saving the members' state, because the run did not pass");
+  reporter.info("saving the members' state, because the run did not pass");
   try {
     const measureAtMs = await measureStartMs(folder);
     const momentsMs = damageOffsetsMs(summary).map((offsetMs) => measureAtMs + offsetMs);
@@ -37,9 +37,9 @@ export async function collectDiagnostics(
     const retry = { ...retryOptions(request), forMs: retryForMs };
     await conductor.collectDiagnostics(folder, { momentsMs, isDestroyed }, retry, filter);
     const warning = incompleteCapturesText(await readDiagnostics(folder));
-    if (warning !== undefined) console.warn(warning);
+    if (warning !== undefined) reporter.warn(warning);
   } catch (error) {
-    console.warn(`the members' state could not be saved: ${messageOf(error)}`);
+    reporter.warn(`the members' state could not be saved: ${messageOf(error)}`);
   }
 }
 

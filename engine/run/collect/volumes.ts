@@ -4,14 +4,14 @@ import type { RunRequest } from "../request.ts";
 
 /** Saves the network of a failed run in the run's folder. A failure causes only a warning. */
 export async function captureVolumes(request: RunRequest, folder: string): Promise<void> {
-  const { loaded, target, console } = request;
+  const { loaded, target, reporter } = request;
   const path = relative(process.cwd(), join(folder, "network.orrery"));
-  console.info("saving the members' volumes, because the run failed");
+  reporter.info("saving the members' volumes, because the run failed");
   try {
     const { captureNetwork } = await import("../../save/save-network.ts");
     await captureNetwork({ ...request, experiment: loaded.experiment, connection: target.connection, path });
-    console.info(`the failed network and its keys are in ${path}; open it with tar, or name it in network.from`);
+    reporter.info(`the failed network and its keys are in ${path}; open it with tar, or name it in network.from`);
   } catch (error) {
-    console.warn(`the members' volumes could not be saved: ${messageOf(error)}`);
+    reporter.warn(`the members' volumes could not be saved: ${messageOf(error)}`);
   }
 }

@@ -1,12 +1,12 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { AppsV1Api } from "@kubernetes/client-node";
-import type { Session } from "../../../cli/terminal/session.ts";
 import type { TargetConnection } from "../../../components/cluster-target.ts";
 import { namespaceOf } from "../../../components/names.ts";
 import type { LoadedExperiment } from "../../../schema/load.ts";
 import { apiErrorText, coreApi, kubeConfigOf } from "../../../targets/kube-client.ts";
 import { runInPod } from "../../network/cluster/pod-command.ts";
 import type { ExperimentStack } from "../../network/pulumi/stack.ts";
+import type { Session } from "../../session.ts";
 import { createDeploymentPoller } from "./deployment-watch.ts";
 import { failedSetupText } from "./failed-setup.ts";
 import { failingProgramText, type ProgramAccess } from "./failing-program.ts";
@@ -93,10 +93,10 @@ async function superviseStartup(
   images: ReadonlySet<string>,
   stop: AbortSignal,
 ): Promise<string | undefined> {
-  const { console, connection } = deployment;
+  const { reporter, connection } = deployment;
   const { core, apps, namespace, access } = clusterOf(deployment);
-  const poll = createDeploymentPoller(core, namespace, console, access);
-  const replaceOutdated = createMemberReplacer({ core, apps }, namespace, console);
+  const poll = createDeploymentPoller(core, namespace, reporter, access);
+  const replaceOutdated = createMemberReplacer({ core, apps }, namespace, reporter);
   const supervise = async () => {
     const snapshot = await poll();
     const pods = await replaceOutdated(snapshot);
@@ -116,7 +116,7 @@ async function superviseStartup(
       // The deployment does not depend on this loop, and Pulumi fails by itself if the cluster stays unreachable.
       consecutiveErrors += 1;
       if (consecutiveErrors === errorsBeforeWarning) {
-        console.warn(`cannot check the pods in namespace ${namespace}; still trying: ${apiErrorText(error)}`);
+        reporter.warn(`cannot check the pods in namespace ${namespace}; still trying: ${apiErrorText(error)}`);
       }
     }
     // Back off after slow responses, because listing a large network is expensive.

@@ -1,7 +1,7 @@
 import type { CoreV1Api, CoreV1Event, V1Pod } from "@kubernetes/client-node";
-import { maxListedMembers, plural } from "../../../analysis/report/format.ts";
-import type { Console } from "../../../cli/terminal/console.ts";
+import { plural } from "../../../analysis/report/format.ts";
 import { podShell } from "../../../schema/run/spec.ts";
+import type { Reporter } from "../../events.ts";
 import { isReady } from "../../network/cluster/pods.ts";
 import {
   type DeploymentSnapshot,
@@ -34,14 +34,7 @@ const reportAfterMs = 5_000;
 /** Controllers retry immediately, so a warning counts as transient unless it keeps recurring for this long. */
 const minWarningDurationMs = 2_000;
 
-/**
- * The minimum interval between progress lines for a large network, whose status changes at every poll and would flood a
- * log.
- */
-const logEveryMs = 15_000;
-
 type Api = Pick<CoreV1Api, "listNamespacedPod" | "listNamespacedEvent">;
-type ProgressConsole = Pick<Console, "info" | "live" | "terminal" | "warn">;
 
 /**
  * Returns a function that polls a deployment once and reports what has changed: the number of ready pods and, once per
@@ -50,14 +43,13 @@ type ProgressConsole = Pick<Console, "info" | "live" | "terminal" | "warn">;
 export function createDeploymentPoller(
   api: Api,
   namespace: string,
-  console: ProgressConsole,
+  reporter: Pick<Reporter, "emit" | "warn">,
   access: ProgramAccess,
   now: () => number = Date.now,
 ): () => Promise<DeploymentSnapshot> {
   const beganAtMs = now();
   const newBlockers = createBlockerFilter();
   let progress = "";
-  let shownAtMs = Number.NEGATIVE_INFINITY;
   return async () => {
     const [{ items: pods }, { items }] = await Promise.all([
       api.listNamespacedPod({ namespace }),
@@ -72,15 +64,12 @@ export function createDeploymentPoller(
         program === undefined
           ? `${reason}: ${message}`
           : await describeProgramFailure(access, program.pod, program.failure);
-      console.warn(`${object}${more} cannot start: ${why}`);
+      reporter.warn(`${object}${more} cannot start: ${why}`);
     }
-    const current = `${pods.filter(isUp).length} of ${plural(pods.length, "pod")} ready`;
-    const isDue = console.terminal || pods.length <= maxListedMembers || now() - shownAtMs >= logEveryMs;
-    if (pods.length > 0 && current !== progress && isDue) {
-      [progress, shownAtMs] = [current, now()];
-      if (console.terminal) console.live(current);
-      else console.info(current);
-    }
+    const ready = pods.filter(isUp).length;
+    const text = `${ready} of ${plural(pods.length, "pod")} ready`;
+    if (pods.length > 0 && text !== progress) reporter.emit({ type: "pods", text, ready, total: pods.length });
+    progress = text;
     return { pods, warnings, beganAtMs };
   };
 }

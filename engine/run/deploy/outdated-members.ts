@@ -1,6 +1,6 @@
 import { ApiException, type AppsV1Api, type CoreV1Api, type CoreV1Event, type V1Pod } from "@kubernetes/client-node";
-import type { Console } from "../../../cli/terminal/console.ts";
 import { apiErrorText } from "../../../targets/kube-client.ts";
+import type { Reporter } from "../../events.ts";
 import { type DeploymentSnapshot, programFailures } from "./failing-program.ts";
 import { waitingContainer } from "./refused-image.ts";
 
@@ -23,7 +23,7 @@ const goneStatuses = [404, 409];
 export function createMemberReplacer(
   { core, apps }: Apis,
   namespace: string,
-  console: Pick<Console, "info" | "warn">,
+  reporter: Pick<Reporter, "info" | "warn">,
 ): (snapshot: Pick<DeploymentSnapshot, "pods" | "warnings">) => Promise<V1Pod[]> {
   const warnedUids = new Set<string>();
 
@@ -35,12 +35,12 @@ export function createMemberReplacer(
       const { status } = await apps.readNamespacedStatefulSet({ namespace, name: owner.name });
       if (status?.updateRevision === labels?.["controller-revision-hash"]) return false;
       await core.deleteNamespacedPod({ namespace, name, body: { preconditions: { uid } } });
-      console.info(`replacing pod ${name}, which has the previous settings and does not start`);
+      reporter.info(`replacing pod ${name}, which has the previous settings and does not start`);
       return true;
     } catch (error) {
       if (error instanceof ApiException && goneStatuses.includes(error.code)) return true;
       if (!warnedUids.has(uid)) {
-        console.warn(
+        reporter.warn(
           `pod ${name} does not start, and Orrery cannot replace it: ${apiErrorText(error)}. ` +
             `If it has the previous settings, get permission to delete pods in ${namespace}, or discard the data with \`orrery run --fresh\`.`,
         );

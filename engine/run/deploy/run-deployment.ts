@@ -2,7 +2,6 @@
 
 import { isDeepStrictEqual } from "node:util";
 import { ApiException } from "@kubernetes/client-node";
-import type { InterruptSignals } from "../../../cli/terminal/interrupt.ts";
 import { namespaceOf } from "../../../components/names.ts";
 import { runDeadlineSeconds } from "../../../components/workload/run-spec.ts";
 import { messageOf, RunFailure } from "../../../schema/errors.ts";
@@ -20,6 +19,7 @@ import {
 import { renewExpiry } from "../../network/pulumi/expiry.ts";
 import { RunLock } from "../../network/pulumi/run-lock.ts";
 import type { ExperimentStack } from "../../network/pulumi/stack.ts";
+import type { InterruptSignals } from "../../session.ts";
 import { type Deployment, withStartupWatch } from "./deploy.ts";
 import { imagesIn } from "./refused-image.ts";
 
@@ -48,7 +48,7 @@ export class RunDeployment {
    * @throws RunFailure if the network does not start or a driver fails
    */
   async execute(loadStarted: AbortSignal, onCreated?: () => void): Promise<void> {
-    const { run, console } = this.#inputs;
+    const { run, reporter } = this.#inputs;
     await withStartupWatch(this.#inputs, loadStarted, async (signals, images) => {
       const signal = AbortSignal.any([signals.command, signals.children, this.#closed.signal]);
       try {
@@ -59,7 +59,7 @@ export class RunDeployment {
         for (const image of imagesIn([replay.network, replay.run])) images.add(image);
         const job = await this.#startDrivers(replay, signal);
         onCreated?.();
-        await waitForJob(this.#place, job, { signal, warn: console.warn });
+        await waitForJob(this.#place, job, { signal, warn: reporter.warn });
       } catch (error) {
         if (this.#closed.signal.aborted) return;
         signals.command.throwIfAborted();
@@ -73,13 +73,13 @@ export class RunDeployment {
   async close(hasSucceeded: boolean): Promise<void> {
     this.#closed.abort();
     await (hasSucceeded ? this.#lock.release() : this.#lock.abandon()).catch((error: unknown) => {
-      this.#inputs.console.warn(`cannot unlock the network, so the next run refreshes it: ${apiErrorText(error)}`);
+      this.#inputs.reporter.warn(`cannot unlock the network, so the next run refreshes it: ${apiErrorText(error)}`);
     });
   }
 
   /** Returns undefined unless it is certain that an update would change nothing but the expiry time. */
   async #reuseNetwork(): Promise<Replay | undefined> {
-    const { stack, connection, loaded, console } = this.#inputs;
+    const { stack, connection, loaded, reporter } = this.#inputs;
     const { ttl } = loaded.experiment;
     if (!(await stack.isSettled(connection)) || (await this.#lock.isAbandoned())) return undefined;
     const recorded = await stack.recorded();
@@ -91,7 +91,7 @@ export class RunDeployment {
     const replay = await this.#replay(recorded).catch(() => undefined);
     if (replay === undefined) return undefined;
     if (replay.difference !== undefined) {
-      console.info(`updating the network, because its resource ${replay.difference} has changed`);
+      reporter.info(`updating the network, because its resource ${replay.difference} has changed`);
       return undefined;
     }
     if (ttl !== undefined) await renewExpiry(coreApi(this.#place.config), recorded.resources, ttl);

@@ -1,11 +1,12 @@
 import { createWriteStream } from "node:fs";
 import { join } from "node:path";
 import { uncollectedSuffix } from "../../../analysis/results/run-folders.ts";
-import type { Console } from "../../../cli/terminal/console.ts";
 import type { LoadedExperiment } from "../../../schema/load.ts";
 import { type JournalLine, journalVersion } from "../../../schema/results/journal.ts";
 import type { RunStatus } from "../../../schema/run/conductor-api.ts";
 import type { RunSpec } from "../../../schema/run/spec.ts";
+import type { ProgressEvent, Reporter } from "../../events.ts";
+import { createReporter } from "../../events.ts";
 import { resultsName } from "../../studies/slots/slot-names.ts";
 import { markUncollected } from "./uncollected.ts";
 
@@ -21,8 +22,8 @@ type JournalEntry = Omit<JournalLine, "schema" | "atMs">;
 /** Records the progress of a run in a file that `orrery ui` reads. The run does not depend on the journal. */
 export interface RunJournal {
   note(entry: JournalEntry): void;
-  /** A console that also records every message in the journal. */
-  readonly console: Console;
+  /** A reporter that also records every message in the journal. */
+  readonly reporter: Reporter;
   close(): void;
 }
 
@@ -35,11 +36,11 @@ export async function openJournal(
   results: string,
   loaded: LoadedExperiment,
   run: string,
-  console: Console,
+  reporter: Reporter,
 ): Promise<RunJournal> {
   await markUncollected(results, loaded, run);
   const file = createWriteStream(journalPath(results, resultsName(loaded), run), { flags: "a" });
-  file.on("error", ({ message }) => console.warn(`\`orrery ui\` cannot show the progress of run ${run}: ${message}`));
+  file.on("error", ({ message }) => reporter.warn(`\`orrery ui\` cannot show the progress of run ${run}: ${message}`));
   const write = (entry: object) => {
     if (file.writable) file.write(`${JSON.stringify({ atMs: Date.now(), ...entry })}\n`);
   };
@@ -47,7 +48,11 @@ export async function openJournal(
   const heartbeat = setInterval(write, heartbeatMs, {}).unref();
   return {
     note: write,
-    console: journaledConsole(console, write),
+    reporter: createReporter((event) => {
+      const entry = entryOf(event);
+      if (entry !== undefined) write(entry);
+      reporter.emit(event);
+    }),
     close() {
       clearInterval(heartbeat);
       file.end();
@@ -55,38 +60,24 @@ export async function openJournal(
   };
 }
 
-function journaledConsole(console: Console, note: (entry: JournalEntry) => void): Console {
-  const { progress } = console;
-  return {
-    ...console,
-    info(text) {
-      note({ said: text });
-      console.info(text);
-    },
-    warn(text) {
-      note({ warned: text });
-      console.warn(text);
-    },
-    live(text) {
-      note({ doing: text });
-      console.live(text);
-    },
-    progress: {
-      ...progress,
-      start(task, size) {
-        note({ doing: task });
-        progress.start(task, size);
-      },
-      done(task, detail) {
-        note({ said: `${task}: done${detail === undefined ? "" : ` (${detail})`}` });
-        progress.done(task, detail);
-      },
-      fail(task, reason) {
-        note({ warned: `${task}: ${reason}` });
-        progress.fail(task, reason);
-      },
-    },
-  };
+function entryOf(event: ProgressEvent): JournalEntry | undefined {
+  switch (event.type) {
+    case "message":
+      return { said: event.text };
+    case "warning":
+      return { warned: event.text };
+    case "activity":
+    case "pods":
+      return { doing: event.text };
+    case "task-started":
+      return { doing: event.task };
+    case "task-done":
+      return { said: `${event.task}: done${event.detail === undefined ? "" : ` (${event.detail})`}` };
+    case "task-failed":
+      return { warned: `${event.task}: ${event.reason}` };
+    default:
+      return undefined;
+  }
 }
 
 /**

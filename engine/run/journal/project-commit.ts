@@ -4,13 +4,13 @@ import { readFile, realpath } from "node:fs/promises";
 import { dirname, join, resolve, sep } from "node:path";
 import { uncollectedSuffix } from "../../../analysis/results/run-folders.ts";
 import { writeAtomically } from "../../../analysis/write-atomically.ts";
-import type { Console } from "../../../cli/terminal/console.ts";
 import { messageOf } from "../../../schema/errors.ts";
 import type { LoadedExperiment } from "../../../schema/load.ts";
 import { type ProjectCommit, projectCommitSchema } from "../../../schema/results/environment.ts";
 import { exec, run } from "../../../toolchain/exec.ts";
 import { ifMissing } from "../../../toolchain/files.ts";
 import { isInstalled } from "../../../toolchain/source-root.ts";
+import type { Reporter } from "../../events.ts";
 import { projectFolder } from "../../network/pulumi/project.ts";
 import { resultsName } from "../../studies/slots/slot-names.ts";
 
@@ -24,13 +24,13 @@ const commitPath = ({ results, loaded, run }: StartedRun): string =>
   join(results, resultsName(loaded), `${run}${uncollectedSuffix}`, "commit.json");
 
 /** Saves the commit of the repository that contains the experiment file. The run does not depend on it. */
-export async function saveProjectCommit(started: StartedRun, console: Pick<Console, "warn">): Promise<void> {
+export async function saveProjectCommit(started: StartedRun, reporter: Pick<Reporter, "warn">): Promise<void> {
   try {
     const outputs = [await realpath(started.results), ...(isInstalled ? [join(projectFolder, "stacks")] : [])];
     const commit = await readCommit(dirname(resolve(started.loaded.files[0] ?? "")), outputs);
     if (commit !== undefined) await writeAtomically(commitPath(started), JSON.stringify(commit));
   } catch (error) {
-    console.warn(`the results will not name the project's commit: ${messageOf(error)}`);
+    reporter.warn(`the results will not name the project's commit: ${messageOf(error)}`);
   }
 }
 

@@ -1,8 +1,9 @@
 import { setTimeout as delay } from "node:timers/promises";
-import type { Session } from "../../../cli/terminal/session.ts";
 import { messageOf, RunFailure } from "../../../schema/errors.ts";
 import type { RunStatus } from "../../../schema/run/conductor-api.ts";
+import type { Reporter } from "../../events.ts";
 import type { ExperimentStack } from "../../network/pulumi/stack.ts";
+import type { Session } from "../../session.ts";
 import type { ConductorClient } from "./conductor-client.ts";
 
 /** The time that the conductor may need to restore members and links to their state before the run. */
@@ -11,7 +12,7 @@ const stopTimeoutMs = 90_000;
 interface FailedRun {
   readonly run: string;
   readonly stack: Pick<ExperimentStack, "configure">;
-  readonly console: Pick<Session["console"], "warn">;
+  readonly reporter: Pick<Reporter, "warn">;
   readonly signals: Pick<Session["signals"], "command">;
 }
 
@@ -23,7 +24,7 @@ interface FailedRun {
  */
 export async function stopFailedRun(
   error: unknown,
-  { run, stack, signals, console }: FailedRun,
+  { run, stack, signals, reporter }: FailedRun,
   conductor: Pick<ConductorClient, "status" | "stop">,
 ): Promise<RunStatus> {
   // If the conductor is unreachable, the original error is used.
@@ -38,7 +39,7 @@ export async function stopFailedRun(
   let status = await fetchStatus();
   while (status?.workers.some(({ doneAtMs }) => doneAtMs !== null) === true && Date.now() < endMs) {
     if (status.state === "complete") {
-      console.warn(`run ${run} failed; judging the partial results of its drivers: ${messageOf(error)}`);
+      reporter.warn(`run ${run} failed; judging the partial results of its drivers: ${messageOf(error)}`);
       return status;
     }
     await delay(250);

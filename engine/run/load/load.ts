@@ -34,13 +34,13 @@ interface ActiveRun {
  * @returns the final status, any node failures, and the error if the run failed but has results to judge
  */
 export async function superviseLoad(request: RunRequest, { conductor, journal, deployed, loadStarted }: ActiveRun) {
-  const { console, signals } = request;
+  const { reporter, signals } = request;
   const finished = new AbortController();
   // Without a conductor, there are no faults to stop.
   const stopLoad = () => void conductor.stop().catch(() => undefined);
   signals.command.addEventListener("abort", stopLoad, { once: true });
   const api = nodeApi(kubeConfigOf(request.target.connection));
-  const nodes = new NodeWatch(api, namespaceOf(request.loaded.experiment.name), journal.console.warn);
+  const nodes = new NodeWatch(api, namespaceOf(request.loaded.experiment.name), journal.reporter.warn);
   void nodes.run(finished.signal);
   const onStart = () => {
     loadStarted.abort();
@@ -51,7 +51,7 @@ export async function superviseLoad(request: RunRequest, { conductor, journal, d
     const completed = await Promise.race([
       followRun(
         journaledConductor(conductor, journal),
-        { ...console, warn: journal.console.warn },
+        { ...reporter, warn: journal.reporter.warn },
         onStart,
         finished.signal,
       ),
@@ -71,7 +71,7 @@ export async function superviseLoad(request: RunRequest, { conductor, journal, d
   } finally {
     finished.abort();
     signals.command.removeEventListener("abort", stopLoad);
-    console.settle();
+    reporter.settle();
   }
 }
 

@@ -1,6 +1,5 @@
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import type { CommonOptions, Session } from "../../../cli/terminal/session.ts";
 import type { TargetConnection } from "../../../components/cluster-target.ts";
 import { fileInputError } from "../../../schema/errors.ts";
 import { standardInput } from "../../../schema/files/text-file.ts";
@@ -9,6 +8,7 @@ import { OrreryHome } from "../../../toolchain/home.ts";
 import { stackName, withStoredOptions } from "../../network/pulumi/find-stack.ts";
 import { ExperimentStack } from "../../network/pulumi/stack.ts";
 import { fileConfig, type StackConfig } from "../../network/pulumi/stack-file.ts";
+import type { Session, TargetOptions } from "../../session.ts";
 import { planFor } from "../plan/plan.ts";
 import { chooseTarget, type PreparedTarget, preparePulumi, startClusterAndBuildImages } from "./target.ts";
 
@@ -16,11 +16,11 @@ import { chooseTarget, type PreparedTarget, preparePulumi, startClusterAndBuildI
 export async function attachToCluster(
   stack: ExperimentStack,
   cluster: TargetConnection,
-  { console, signals }: Session,
+  { reporter, signals }: Session,
 ) {
   await stack.select(cluster);
   if ((await stack.presence(cluster)) === "lost elsewhere") {
-    console.info(`the resources of stack ${stack.name} on another cluster no longer exist; deploying from scratch`);
+    reporter.info(`the resources of stack ${stack.name} on another cluster no longer exist; deploying from scratch`);
     await stack.clearState(signals);
   }
 }
@@ -33,15 +33,15 @@ export async function attachToCluster(
  */
 export async function openOrCreateStack(
   loaded: LoadedExperiment,
-  options: CommonOptions,
+  options: TargetOptions,
   session: Session,
   cluster?: TargetConnection,
 ): Promise<{ readonly stack: ExperimentStack; readonly config: StackConfig }> {
   const { config } = await chooseTarget(options);
   const pulumi = await preparePulumi(session);
   const name = stackName(loaded.experiment.name, options);
-  const existing = await ExperimentStack.open(name, pulumi, session.console);
-  const stack = existing ?? (await ExperimentStack.create(name, pulumi, session.console));
+  const existing = await ExperimentStack.open(name, pulumi, session.reporter);
+  const stack = existing ?? (await ExperimentStack.create(name, pulumi, session.reporter));
   await stack.select(cluster);
   return { stack, config: { ...(await programConfig(loaded)), ...config } };
 }
@@ -53,7 +53,7 @@ export async function openOrCreateStack(
  */
 export async function startDeployedStack(
   loaded: Pick<LoadedExperiment, "experiment">,
-  given: CommonOptions,
+  given: TargetOptions,
   session: Session,
 ): Promise<{ readonly stack: ExperimentStack; readonly target: PreparedTarget }> {
   const { name: experiment } = loaded.experiment;
@@ -61,7 +61,7 @@ export async function startDeployedStack(
   const chosen = await chooseTarget(options);
   const target = await startClusterAndBuildImages(chosen, await planFor(chosen, loaded), session);
   const name = stackName(experiment, options);
-  const stack = await ExperimentStack.open(name, target.pulumi, session.console);
+  const stack = await ExperimentStack.open(name, target.pulumi, session.reporter);
   if (stack !== undefined) return { stack, target };
   throw fileInputError(
     experiment,

@@ -1,4 +1,3 @@
-import { type CommonOptions, type Session, workOptions } from "../../../cli/terminal/session.ts";
 import type { DeploymentPlan } from "../../../components/plan.ts";
 import { versionsOf } from "../../../schema/actions/upgrades.ts";
 import { fileInputError, InputError } from "../../../schema/errors.ts";
@@ -12,6 +11,8 @@ import { OrreryHome } from "../../../toolchain/home.ts";
 import { type PulumiEnvironment, pulumiEnvironment } from "../../../toolchain/pulumi.ts";
 import { pulumiTools, resolveTools } from "../../../toolchain/toolchain.ts";
 import type { StackConfig } from "../../network/pulumi/stack-file.ts";
+import type { Session, TargetOptions } from "../../session.ts";
+import { workOptions } from "../../session.ts";
 
 export type ChosenTarget = Awaited<ReturnType<typeof chooseTarget>>;
 export type PreparedTarget = Awaited<ReturnType<typeof startClusterAndBuildImages>>;
@@ -28,7 +29,7 @@ export function defaultTarget(): { readonly name: TargetName; readonly reason: s
  * Returns the name of the chosen target. Without `--target`, it is `context` if `--context` is set, and otherwise
  * {@link defaultTarget}.
  */
-export function targetName(options: CommonOptions): TargetName {
+export function targetName(options: TargetOptions): TargetName {
   const name = options.target ?? (options.context === undefined ? defaultTarget().name : "context");
   if (!isTargetName(name)) {
     throw fileInputError("--target", `there is no target "${name}".`, `Use one of ${targetNames.join(", ")}.`);
@@ -42,7 +43,7 @@ export function targetName(options: CommonOptions): TargetName {
  * @param needsCluster False if the command works without a cluster, so that the settings that locate one are optional
  * @throws InputError that lists every invalid or missing setting
  */
-export async function chooseTarget(options: CommonOptions, needsCluster = true) {
+export async function chooseTarget(options: TargetOptions, needsCluster = true) {
   const name = targetName(options);
   const module = await targetModule(name);
   const settings = module.complete({

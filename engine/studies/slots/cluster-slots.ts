@@ -3,12 +3,12 @@
 import { allFinished } from "../../../analysis/all-finished.ts";
 import { lackedCpu } from "../../../analysis/checks/cpu-starvation.ts";
 import { isFailingProperty } from "../../../analysis/verdict.ts";
-import type { Session } from "../../../cli/terminal/session.ts";
 import { messageOf } from "../../../schema/errors.ts";
 import { openStack, stackName } from "../../network/pulumi/find-stack.ts";
 import type { RunOutcome } from "../../run/judge/judge.ts";
 import type { RunRequest } from "../../run/request.ts";
 import { executeRun } from "../../run/run.ts";
+import type { Session } from "../../session.ts";
 import { slotName } from "./slot-names.ts";
 import { SlotPool } from "./slot-pool.ts";
 import { SlotProgress } from "./slot-progress.ts";
@@ -29,13 +29,13 @@ export class ClusterSlots {
   #isSized: boolean;
 
   constructor(request: SlotRequest, session: Session) {
-    const { console, signals } = session;
+    const { reporter, signals } = session;
     this.#request = request;
     this.#session = session;
     this.#isSized = request.parallel === 1;
-    this.progress = new SlotProgress(console);
+    this.progress = new SlotProgress(reporter);
     this.pool = new SlotPool({
-      console,
+      reporter,
       release: (slot) => this.#release(slot),
       followsCpu: request.parallel === "auto",
       signal: signals.command,
@@ -65,7 +65,7 @@ export class ClusterSlots {
   slot(number: number): Slot {
     const slot = this.#slots.get(number) ?? {
       number,
-      session: { ...this.#session, console: this.progress.consoleOf(number) },
+      session: { ...this.#session, reporter: this.progress.reporterOf(number) },
       networksBeside: () => this.pool.networksBeside(number),
       execute: (request) => this.#execute(number, request),
     };
@@ -85,8 +85,8 @@ export class ClusterSlots {
     const isFirst = !this.#isSized;
     this.#isSized = true;
     try {
-      const { console } = this.#session;
-      const outcome = await (isFirst ? runAndResize(this.#request, { pool, console }, request, execute) : execute());
+      const { reporter } = this.#session;
+      const outcome = await (isFirst ? runAndResize(this.#request, { pool, reporter }, request, execute) : execute());
       this.progress.finishRun(slot);
       return outcome;
     } catch (error) {
@@ -106,7 +106,7 @@ export class ClusterSlots {
     const kept = keptSlots.flatMap((slot) => this.stacksOf(slot));
     const left = (await temporaryStacks(this.#session, own)).filter(({ name }) => !kept.includes(name));
     if (left.length === 0) return;
-    this.#session.console.info(
+    this.#session.reporter.info(
       `destroying what an earlier command left behind: ${left.map(({ name }) => name).join(", ")}`,
     );
     await allFinished(left.map((stack) => destroyTemporaryStack(stack, this.#session)));
@@ -144,14 +144,14 @@ export async function withClusterSlots<Result>(
   body: (slots: ClusterSlots) => Promise<Result>,
 ): Promise<Result> {
   const slots = new ClusterSlots(request, session);
-  const { console, signals } = session;
+  const { reporter, signals } = session;
   const advice = "the same command or `orrery gc` removes the networks that are left";
   return await withSlotLocks(slots.stacksOf(1), async () => {
     try {
       return await body(slots);
     } finally {
-      if (signals.command.aborted) console.info(advice);
-      else await slots.releaseCopies().catch((error: unknown) => console.warn(`${messageOf(error)}\n${advice}`));
+      if (signals.command.aborted) reporter.info(advice);
+      else await slots.releaseCopies().catch((error: unknown) => reporter.warn(`${messageOf(error)}\n${advice}`));
       slots.progress.stop();
     }
   });

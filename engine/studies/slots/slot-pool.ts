@@ -1,8 +1,8 @@
 /** Hands work to a changing number of slots. It knows nothing about clusters. */
 
 import { plural } from "../../../analysis/report/format.ts";
-import type { Console } from "../../../cli/terminal/console.ts";
 import { EnvironmentError, InputError, messageOf, RunFailure } from "../../../schema/errors.ts";
+import type { Reporter } from "../../events.ts";
 import { StartupFailure } from "../../run/deploy/startup-failure.ts";
 
 type Task = () => Promise<void>;
@@ -11,7 +11,7 @@ type Task = () => Promise<void>;
 export type TaskSource = (slot: number) => Task | undefined;
 
 export interface SlotPoolOptions {
-  readonly console: Pick<Console, "info" | "warn">;
+  readonly reporter: Pick<Reporter, "info" | "warn">;
   /** Removes the network of a slot that is above the limit. */
   readonly release?: (slot: number) => Promise<void>;
   /** True if runs that are invalid for lack of CPU lower the limit. */
@@ -134,7 +134,7 @@ export class SlotPool {
       this.#limit += 1;
       this.#hasGrown = true;
       this.#undisturbedRuns = 0;
-      this.#options.console.info(`trying ${plural(this.#limit, "slot")} again`);
+      this.#options.reporter.info(`trying ${plural(this.#limit, "slot")} again`);
     }
     return false;
   }
@@ -159,7 +159,7 @@ export class SlotPool {
     this.#hasGrown = false;
     this.#limit = Math.min(this.#limit, Math.ceil(networks / 2));
     this.#undisturbedRuns = 0;
-    this.#options.console.warn(`the run in slot ${slot} is repeated with ${plural(this.#limit, "slot")}: ${reason}`);
+    this.#options.reporter.warn(`the run in slot ${slot} is repeated with ${plural(this.#limit, "slot")}: ${reason}`);
     return true;
   }
 

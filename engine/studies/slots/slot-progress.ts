@@ -1,8 +1,8 @@
 import { plural } from "../../../analysis/report/format.ts";
-import type { Console } from "../../../cli/terminal/console.ts";
+import type { Reporter } from "../../events.ts";
+import { createReporter } from "../../events.ts";
 
-/** The time between two displays of all slots, on a terminal and in a log. */
-const refreshMs = { terminal: 500, log: 20_000 };
+const refreshMs = 500;
 const maxLabelLength = 32;
 
 /**
@@ -10,7 +10,7 @@ const maxLabelLength = 32;
  * prints as a single run does.
  */
 export class SlotProgress {
-  readonly #console: Console;
+  readonly #reporter: Reporter;
   readonly #slots = new Map<number, { label: string; status: string }>();
   readonly #startedMs = Date.now();
   #finishedRuns = 0;
@@ -18,8 +18,8 @@ export class SlotProgress {
   /** Describes the remaining time, if the command can estimate it. */
   outlook: (() => string) | undefined;
 
-  constructor(console: Console) {
-    this.#console = console;
+  constructor(reporter: Reporter) {
+    this.#reporter = reporter;
   }
 
   /** Names what a slot does from now on. */
@@ -27,15 +27,13 @@ export class SlotProgress {
     const fitting = label.length > maxLabelLength ? `${label.slice(0, maxLabelLength - 1)}…` : label;
     this.#slots.set(slot, { label: fitting.replaceAll("\n", " "), status: "" });
     if (slot === 1 || this.#timer !== undefined) return;
-    const { terminal, live, info } = this.#console;
-    const show = () => (terminal ? live : info)(this.#text());
-    this.#timer = setInterval(show, terminal ? refreshMs.terminal : refreshMs.log).unref();
+    this.#timer = setInterval(() => this.#reporter.emit({ type: "slots", text: this.#text() }), refreshMs).unref();
   }
 
   finishRun(slot: number): void {
     this.#finishedRuns += 1;
     this.begin(slot, "idle");
-    if (this.#timer === undefined && this.#finishedRuns > 1) this.#console.info(this.#pace);
+    if (this.#timer === undefined && this.#finishedRuns > 1) this.#reporter.info(this.#pace);
   }
 
   remove(slot: number): void {
@@ -45,7 +43,7 @@ export class SlotProgress {
   stop(): void {
     clearInterval(this.#timer);
     this.#timer = undefined;
-    this.#console.settle();
+    this.#reporter.settle();
   }
 
   /** Returns a text such as `7 runs finished, 190 an hour`. */
@@ -54,21 +52,15 @@ export class SlotProgress {
     return `${plural(this.#finishedRuns, "run")} finished${perHour > 0 ? `, ${perHour} an hour` : ""}`;
   }
 
-  /** Returns the console for the stages of a slot's runs. */
-  consoleOf(slot: number): Console {
-    const console = this.#console;
-    const isAlone = () => this.#timer === undefined;
-    const setStatus = (text: string): void => {
+  /** Returns the reporter for the stages of a slot's runs. */
+  reporterOf(slot: number): Reporter {
+    return createReporter((event) => {
       const line = this.#slots.get(slot);
-      if (line !== undefined) line.status = text.split("\n")[0] ?? "";
-    };
-    return {
-      ...console,
-      info: (text) => (isAlone() ? console.info(text) : setStatus(text)),
-      live: (text) => (isAlone() ? console.live(text) : setStatus(text)),
-      warn: (text) => console.warn(isAlone() ? text : `slot ${slot}: ${text}`),
-      settle: () => (isAlone() ? console.settle() : undefined),
-    };
+      if (this.#timer === undefined || event.type === "note") this.#reporter.emit(event);
+      else if (event.type === "warning") this.#reporter.warn(`slot ${slot}: ${event.text}`);
+      else if ("text" in event && line !== undefined) line.status = event.text.split("\n")[0] ?? "";
+      else if (event.type !== "idle") this.#reporter.emit(event);
+    });
   }
 
   #text(): string {

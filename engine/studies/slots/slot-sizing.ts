@@ -2,17 +2,16 @@
 
 import { usualNodeBusyShare } from "../../../analysis/checks/cpu-starvation.ts";
 import { plural } from "../../../analysis/report/format.ts";
-import type { Console } from "../../../cli/terminal/console.ts";
-import type { Parallelism } from "../../../cli/terminal/parallel-option.ts";
-import type { CommonOptions } from "../../../cli/terminal/session.ts";
 import { namespaceOf } from "../../../components/names.ts";
 import type { LoadedExperiment } from "../../../schema/load.ts";
 import { topologySelectorsOf } from "../../../schema/placement/declared-zones.ts";
 import { apiErrorText, coreApi, kubeConfigOf } from "../../../targets/kube-client.ts";
+import type { Reporter } from "../../events.ts";
 import { withStoredOptions } from "../../network/pulumi/find-stack.ts";
 import type { RunOutcome } from "../../run/judge/judge.ts";
 import { chooseTarget } from "../../run/prepare/target.ts";
 import type { RunRequest } from "../../run/request.ts";
+import type { Parallelism, TargetOptions } from "../../session.ts";
 import { type ClusterRoom, readClusterRoom } from "./cluster-room.ts";
 import { watchCpuUsage } from "./cpu-usage.ts";
 import { autoMaximum, fewest, type SlotCount, slotsByUsage } from "./slot-count.ts";
@@ -23,7 +22,7 @@ export interface SlotRequest {
   readonly parallel: Parallelism;
   /** The experiments that the slots will run. */
   readonly experiments: readonly LoadedExperiment[];
-  readonly options: CommonOptions;
+  readonly options: TargetOptions;
 }
 
 /** Returns the reason why an experiment must be the only network of its command, if there is one. */
@@ -40,14 +39,14 @@ export function whyAlone({ experiment }: LoadedExperiment, parallel: Parallelism
 /** Executes the first run of a command. It resizes the pool before that run, or after it with `auto`. */
 export async function runAndResize(
   { parallel, experiments, options }: SlotRequest,
-  { pool, console }: { readonly pool: SlotPool; readonly console: Pick<Console, "info" | "warn"> },
+  { pool, reporter }: { readonly pool: SlotPool; readonly reporter: Pick<Reporter, "info" | "warn"> },
   request: RunRequest,
   execute: () => Promise<RunOutcome>,
 ): Promise<RunOutcome> {
   const resize = ({ slots, reason }: SlotCount): void => {
     const using = `using ${plural(slots, "slot")}`;
-    if (parallel === "auto") console.info(`${using}: ${reason}`);
-    else if (slots < parallel) console.warn(`${using} instead of ${parallel}: ${reason}`);
+    if (parallel === "auto") reporter.info(`${using}: ${reason}`);
+    else if (slots < parallel) reporter.warn(`${using} instead of ${parallel}: ${reason}`);
     pool.resize(slots);
   };
   const [reason] = experiments.flatMap((loaded) => whyAlone(loaded, parallel) ?? []);
@@ -63,7 +62,7 @@ export async function runAndResize(
   if (parallel !== "auto") {
     const addsNodes = chosen.settings.options.autoscaling === "true";
     const slots = addsNodes ? parallel : Math.min(parallel, room.byRequests.slots);
-    if (slots > room.byInotify.slots) console.warn(`log lines may be lost: ${room.byInotify.reason}`);
+    if (slots > room.byInotify.slots) reporter.warn(`log lines may be lost: ${room.byInotify.reason}`);
     resize({ ...room.byRequests, slots });
     return await execute();
   }

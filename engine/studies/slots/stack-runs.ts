@@ -1,5 +1,4 @@
 import { resolve } from "node:path";
-import type { ResultsOptions, Session } from "../../../cli/terminal/session.ts";
 import {
   changesLinks,
   changesNodes,
@@ -19,6 +18,7 @@ import { programConfig } from "../../run/prepare/stack.ts";
 import { targetName } from "../../run/prepare/target.ts";
 import type { ReadyStack, RunRequest } from "../../run/request.ts";
 import { setUp } from "../../run/run.ts";
+import type { RunOptions, Session } from "../../session.ts";
 import { inSlot, slotName } from "./slot-names.ts";
 
 /** Returns a key for the deployed part of an experiment. Experiments with equal keys can share a deployment. */
@@ -39,13 +39,13 @@ export const deploymentKeyOf = ({ experiment }: Pick<LoadedExperiment, "experime
 export interface Slot {
   /** Slots are numbered from 1. */
   readonly number: number;
-  /** The command's session, with a console that writes to the slot's progress line. */
+  /** The command's session, with a reporter that writes to the slot's progress line. */
   readonly session: Session;
   readonly networksBeside: () => number;
   execute(request: RunRequest): Promise<RunOutcome>;
 }
 
-export interface StackOptions extends ResultsOptions {
+export interface StackOptions extends RunOptions {
   /** True if the command destroys a network that it deploys in the first slot. It always does so in the others. */
   readonly destroy?: boolean;
 }

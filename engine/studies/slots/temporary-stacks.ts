@@ -2,13 +2,14 @@
  * A stack that a command must destroy before it exits has the setting `slotOf`, which names the experiment's own stack. The
  * command holds a lock of that name. A marked stack whose lock is free was therefore left behind.
  */
+
 import { join } from "node:path";
-import type { Session } from "../../../cli/terminal/session.ts";
 import { InputError } from "../../../schema/errors.ts";
 import { OrreryHome } from "../../../toolchain/home.ts";
 import { withLock } from "../../../toolchain/lock.ts";
 import { openStack } from "../../network/pulumi/find-stack.ts";
 import { configuredStacks, storedSettings } from "../../network/pulumi/stack-file.ts";
+import type { Session } from "../../session.ts";
 
 class SlotsInUse extends InputError {}
 

@@ -12,7 +12,8 @@ const network = `keramik-${process.pid}`;
 const stack = `${network}-kind`;
 const fixtures = "test/fixtures/keramik";
 const signal = new AbortController().signal;
-const session = { console: createConsole(true), signals: { command: signal, children: signal } };
+const console = createConsole(true);
+const session = { console, reporter: console, signals: { command: signal, children: signal } };
 
 let folder: string;
 let simulation: (fixture: string, users: number) => Promise<string>;

@@ -67,7 +67,7 @@ export async function searchStudy(fields: object, outcomeOf: Outcome, control?: 
     runner: { execute, recover: async () => undefined },
     save: async () => undefined,
     now: clock(),
-    console: { info: () => undefined, warn: () => undefined },
+    reporter: { info: () => undefined, warn: () => undefined },
     folder,
     file: "break.yaml",
   });

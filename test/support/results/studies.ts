@@ -74,7 +74,7 @@ export function clock(fromMs = Date.UTC(2026, 0, 15, 12)): () => Date {
 export async function simulatedStudy(file: string, network: SimulatedNetwork, seed = 1): Promise<StudyRecord> {
   const study = await loadStudy(`examples/${file}`);
   const now = clock(Date.UTC(2026, 0, seed));
-  const console = { info: () => undefined, warn: () => undefined };
+  const reporter = { info: () => undefined, warn: () => undefined };
   const runner = new SimulatedRuns(network, seed);
-  return await runStudy(study, newStudyRecord(study, now()), { runner, save: async () => undefined, console, now });
+  return await runStudy(study, newStudyRecord(study, now()), { runner, save: async () => undefined, reporter, now });
 }

@@ -11,7 +11,8 @@ import { fakeTool } from "../../../support/stubs/fake-tool.ts";
 import { writeProgram } from "../../../support/toolchain.ts";
 
 function openStack(folder: string, command = new AbortController().signal): ClusterStack {
-  const session = { console: createConsole(true), signals: { command, children: new AbortController().signal } };
+  const console = createConsole(true);
+  const session = { console, reporter: console, signals: { command, children: new AbortController().signal } };
   return new ClusterStack("orrery", { env: {}, pluginText: "", folder }, session);
 }
 

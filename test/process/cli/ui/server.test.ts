@@ -171,7 +171,8 @@ test("caches a summary until its file changes, and warns about a corrupt summary
 test("serveRunPage stops its server when closed; if the server fails, it warns and lets the run continue", async () => {
   const messages: string[] = [];
   const note = (text: string) => void messages.push(text);
-  const session = { console: { ...createConsole(true), terminal: false, info: note, warn: note }, signals: noSignals };
+  const console = { ...createConsole(true), terminal: false, info: note, warn: note };
+  const session = { console, reporter: console, signals: noSignals };
   const close = serveRunPage(results, "kv/20260115-120000", session);
   await expect.poll(() => messages.join(), { timeout: 100_000 }).toContain("watch the run at http://127.0.0.1:");
   const url = /http\S+/.exec(messages.join())?.[0] ?? "";

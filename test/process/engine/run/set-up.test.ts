@@ -2,8 +2,8 @@ import { access, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { stringify } from "yaml";
-import { createConsole } from "../../../../cli/terminal/console.ts";
 import { Interrupted } from "../../../../cli/terminal/interrupt.ts";
+import { createReporter } from "../../../../engine/events.ts";
 import { withClusterAccess } from "../../../../engine/network/pulumi/deployed-location.ts";
 import { findExperiment, findStack, withStoredOptions } from "../../../../engine/network/pulumi/find-stack.ts";
 import { destroyAfterRuns } from "../../../../engine/run/clean-up/clean-up.ts";
@@ -36,7 +36,7 @@ beforeEach(async () => {
 
 /** Uses a separate signal for child processes, because on a terminal pulumi receives Ctrl-C directly. */
 const session = () => ({
-  console: { ...createConsole(true), info: (text: string) => void messages.push(text) },
+  reporter: { ...createReporter(() => {}), info: (text: string) => void messages.push(text) },
   signals: { command: command.signal, children: new AbortController().signal },
 });
 

@@ -62,10 +62,10 @@ async function executeSearch(
   const save = async (changed: StudyRecord) => {
     saved = structuredClone(changed);
   };
-  const console = { info: () => undefined, warn: () => undefined };
-  const pool = new SlotPool({ console });
+  const reporter = { info: () => undefined, warn: () => undefined };
+  const pool = new SlotPool({ reporter });
   pool.resize(slots);
-  const dependencies = { runner, save, now, console, pool };
+  const dependencies = { runner, save, now, reporter, pool };
   await runSearch(study, record, { ...dependencies, folder: join(folder, "found"), file: "break.yaml" }).catch(
     (error) => {
       if (!String(error).includes("killed")) throw error;

@@ -17,10 +17,10 @@ async function summaries() {
 
 async function runSweep(stopsAfter: () => boolean): Promise<StudyRun[]> {
   const runner = new SimulatedRuns({ capacity: 2_000, noise: 0.05 });
-  const console = { info: () => undefined, warn: () => undefined };
+  const reporter = { info: () => undefined, warn: () => undefined };
   const dependencies = {
     runner,
-    console,
+    reporter,
     stopsAfter: async () => stopsAfter(),
     save: async () => undefined,
     now: clock(),

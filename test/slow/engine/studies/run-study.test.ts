@@ -3,8 +3,8 @@ import { join, resolve } from "node:path";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { studyText } from "../../../../analysis/study/outcome.ts";
 import { renderStudy } from "../../../../analysis/study/page.ts";
-import { createConsole } from "../../../../cli/terminal/console.ts";
 import { Interrupted } from "../../../../cli/terminal/interrupt.ts";
+import { createReporter } from "../../../../engine/events.ts";
 import type { StudyRunner, StudyStep } from "../../../../engine/studies/recorded-runs.ts";
 import { runOrResumeStudy } from "../../../../engine/studies/run-or-resume.ts";
 import { StackRuns } from "../../../../engine/studies/slots/stack-runs.ts";
@@ -24,8 +24,8 @@ async function runAndSave(record: StudyRecord, runner: StudyRunner, now = clock(
   const save = async (changed: StudyRecord) => {
     saved = structuredClone(changed);
   };
-  const console = { info: () => undefined, warn: () => undefined };
-  await runStudy(study, record, { runner, save, console, now }).catch(() => undefined);
+  const reporter = { info: () => undefined, warn: () => undefined };
+  await runStudy(study, record, { runner, save, reporter, now }).catch(() => undefined);
   return saved;
 }
 
@@ -84,8 +84,8 @@ test("a study with repeat and without vary runs the same experiment several time
   const file = join(await temporaryFolder(), "again.yaml");
   await writeFile(file, `schema: orrery/study/v1\nexperiment: ${resolve("examples/kv.yaml")}\nrepeat: 4\n`);
   const repeated = await loadStudy(file);
-  const console = { info: () => undefined, warn: () => undefined };
-  const dependencies = { runner: new SimulatedRuns(network), save: async () => undefined, console, now: clock() };
+  const reporter = { info: () => undefined, warn: () => undefined };
+  const dependencies = { runner: new SimulatedRuns(network), save: async () => undefined, reporter, now: clock() };
   const record = await runStudy(repeated, newStudyRecord(repeated, new Date(0)), dependencies);
   expect(record.runs.map(({ settings }) => settings)).toEqual([{}, {}, {}, {}]);
   expect(isStudyComplete(repeated, record)).toBe(true);
@@ -106,11 +106,11 @@ async function withForks(file: string, forks: (step: StudyStep, index: number) =
       ...(isForked && { verdict: "fail", violations: ["forked-chain"] }),
     };
   };
-  const console = { info: () => undefined, warn: () => undefined };
+  const reporter = { info: () => undefined, warn: () => undefined };
   const dependencies = {
     runner: { execute: execute, recover: simulated.recover },
     save: async () => undefined,
-    console,
+    reporter,
     now: clock(),
   };
   const record = await runStudy(loaded, newStudyRecord(loaded, new Date(0)), dependencies);
@@ -150,7 +150,7 @@ describe("a run that needs a new network", () => {
       override destroyNetwork = async () => void steps.push("destroy");
       override prepareRun = () => Promise.reject(new Error("run"));
     }
-    const session = { console: { warn: () => steps.push("warn") } } as never;
+    const session = { reporter: { warn: () => steps.push("warn") } } as never;
     const runner = new Stub(loaded, { target: "none", results: "results" }, { number: 1, session } as never, {
       isInherited: earlier?.wasDeployed === false,
       record: () => ({ runs: [] }),
@@ -186,8 +186,8 @@ test("a fault search refuses the user's network, also when the command is repeat
   const options = { target: "local", results: await temporaryFolder() };
   vi.stubEnv("ORRERY_HOME", options.results);
   onTestFinished(() => void vi.unstubAllEnvs());
-  const console = { info: () => undefined, settle: () => undefined };
-  const session = { console, signals: { command: new AbortController().signal } } as never;
+  const reporter = { info: () => undefined, settle: () => undefined };
+  const session = { reporter, signals: { command: new AbortController().signal } } as never;
   for (const _ of ["first", "repeated"]) {
     wasDeployed.mockReturnValue(undefined);
     await expect(runOrResumeStudy(search, "break-kv.yaml", options, session)).rejects.toThrow("is already deployed");
@@ -196,7 +196,7 @@ test("a fault search refuses the user's network, also when the command is repeat
 
 test("starts no further run after an interrupt", async () => {
   const signals = { command: AbortSignal.abort(new Interrupted()), children: new AbortController().signal };
-  const slot = { number: 1, session: { console: createConsole(true), signals } } as never;
+  const slot = { number: 1, session: { reporter: createReporter(() => {}), signals } } as never;
   const runs = new StackRuns(study.base, { target: "none", results: "results" }, slot);
   await expect(runs.prepareRun(study.base, "next")).rejects.toThrow(Interrupted);
 });

@@ -193,9 +193,9 @@ async function simulate(study: LoadedStudy, behavior: Behavior, from?: StudyReco
   const save = async (changed: StudyRecord) => {
     record = changed;
   };
-  const console = { info: () => undefined, warn: () => undefined };
+  const reporter = { info: () => undefined, warn: () => undefined };
   const runner = { execute, recover: async () => undefined };
-  await runScenarios(study, record, { runner, save, console, now: clock(), budgetMs }).catch((error: Error) => {
+  await runScenarios(study, record, { runner, save, reporter, now: clock(), budgetMs }).catch((error: Error) => {
     if (error.message !== "killed") throw error;
   });
   const stepOf = (name: string) => steps.findLast(({ settings }) => settings.scenario === name);

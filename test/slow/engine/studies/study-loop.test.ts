@@ -21,11 +21,11 @@ interface Simulation {
 /** Runs a study whose runs end in a random order. It checks that no fault meets a network without a passed run. */
 async function simulate(study: LoadedStudy, slots: number, { from, followsCpu = false, behavior }: Simulation = {}) {
   const lines: string[] = [];
-  const console = { info: (line: string) => void lines.push(line), warn: () => undefined };
+  const reporter = { info: (line: string) => void lines.push(line), warn: () => undefined };
   const random = uniformRandom(slots);
   const simulated = new SimulatedRuns({ capacity: 2_000, noise: 0.05 });
   const lastVerdicts = new Map<number, string>();
-  const pool = new SlotPool({ console, followsCpu, release: async (slot) => void lastVerdicts.delete(slot) });
+  const pool = new SlotPool({ reporter, followsCpu, release: async (slot) => void lastVerdicts.delete(slot) });
   pool.resize(slots);
   const finish = async (step: StudyStep): Promise<StudyRun> => {
     do await tick();
@@ -48,7 +48,7 @@ async function simulate(study: LoadedStudy, slots: number, { from, followsCpu = 
   const recover = async (step: StudyStep) => (step.slot % 2 === 0 ? await finish(step) : undefined);
   const saved: StudyRecord[] = [];
   const save = async (record: StudyRecord) => void saved.push(studyRecordSchema.parse(record));
-  const dependencies = { runner: { execute, recover }, save, console, pool, now: () => new Date(0) };
+  const dependencies = { runner: { execute, recover }, save, reporter, pool, now: () => new Date(0) };
   const initial = from ?? newStudyRecord(study, new Date(0));
   const record = await (study.scenarios ? runScenarios : runStudy)(study, initial, dependencies);
   expect(new Set(record.runs.map(({ run }) => run)).size).toBe(record.runs.length);

@@ -1,5 +1,5 @@
-import { expect, test } from "vitest";
-import { describeTasks } from "../../../../cli/terminal/console.ts";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { describeTasks, logDisplay } from "../../../../cli/terminal/console.ts";
 import type { ProgressStep } from "../../../../toolchain/progress.ts";
 
 const packages = { done: 40, total: 900, unit: "packages", etaMs: 84_100, detail: "net/http" } as const;
@@ -13,4 +13,17 @@ test("describeTasks shows all details of a single task, but only names and remai
     ["download coredns", { done: 5 }],
   ]);
   expect(describeTasks(several)).toBe("build pulumi 1 min 25 s  ·  start cluster local  ·  download coredns");
+});
+
+test("a log gets the state of the load every five seconds, and no activities", () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const lines: string[] = [];
+  const display = logDisplay((line) => lines.push(line));
+  for (let second = 0; second < 12; second += 1) {
+    display.status({ type: "activity", text: "creating a Service" });
+    display.status({ type: "load", run: "a", text: `${second} s` });
+    vi.advanceTimersByTime(1_000);
+  }
+  expect(lines).toEqual(["0 s", "5 s", "10 s"]);
 });

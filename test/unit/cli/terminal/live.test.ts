@@ -1,7 +1,8 @@
 import { stripVTControlCharacters } from "node:util";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { type Screen, watchRun } from "../../../../cli/commands/watch.ts";
-import { describeLive, type LiveStyle, liveView, renderLive, smoothRates } from "../../../../cli/terminal/live.ts";
+import { type LiveStyle, renderLive } from "../../../../cli/terminal/live.ts";
+import { describeLive, liveView, smoothRates } from "../../../../engine/run/load/live-view.ts";
 import { RunFailure } from "../../../../schema/errors.ts";
 import { unshapedLink } from "../../../../schema/links/links.ts";
 import type { Progress, RunStatus } from "../../../../schema/run/conductor-api.ts";

@@ -2,7 +2,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { beforeEach, expect, onTestFinished, test, vi } from "vitest";
-import { createConsole } from "../../../../../cli/terminal/console.ts";
+import { createReporter } from "../../../../../engine/events.ts";
 import { findStack } from "../../../../../engine/network/pulumi/find-stack.ts";
 import { EnvironmentError } from "../../../../../schema/errors.ts";
 import { deployedState, fakeHome, fakePulumi } from "../../../../support/stubs/fake-pulumi.ts";
@@ -24,7 +24,7 @@ async function destroyStack(kubeconfig: string, state = deployedState(stack, nam
   const changes = await fakePulumi(folder, state);
   const messages: string[] = [];
   const session = {
-    console: { ...createConsole(true), info: (text: string) => void messages.push(text) },
+    reporter: { ...createReporter(() => {}), info: (text: string) => void messages.push(text) },
     signals: { command: new AbortController().signal, children: new AbortController().signal },
   };
   const found = await findStack(stack, {}, session);

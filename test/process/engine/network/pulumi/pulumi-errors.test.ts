@@ -1,7 +1,7 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { createConsole } from "../../../../../cli/terminal/console.ts";
+import { createReporter } from "../../../../../engine/events.ts";
 import { runPulumi } from "../../../../../engine/network/pulumi/pulumi-command.ts";
 import { translatePulumiError } from "../../../../../engine/network/pulumi/pulumi-errors.ts";
 import { ExperimentStack } from "../../../../../engine/network/pulumi/stack.ts";
@@ -22,7 +22,11 @@ test("a failed preview reports the cause, and states that nothing was changed", 
     { pattern: "preview*", answers: [{ code: 255, stdout: plan, stderr: reason }] },
     { pattern: "*", answers: answer("{}") },
   ]);
-  const stack = await ExperimentStack.open("kv-local", { env: {}, pluginText: "official" }, createConsole(true));
+  const stack = await ExperimentStack.open(
+    "kv-local",
+    { env: {}, pluginText: "official" },
+    createReporter(() => {}),
+  );
   const signals = { command: new AbortController().signal, children: new AbortController().signal };
   const cluster = { name: "local", context: "none", kubeconfig: "/none" };
   const failure = await stack?.preview(cluster, {} as never, signals).catch((error: unknown) => error);

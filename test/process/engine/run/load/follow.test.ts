@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { createConsole } from "../../../../../cli/terminal/console.ts";
+import { createReporter } from "../../../../../engine/events.ts";
 import { followRun } from "../../../../../engine/run/load/follow.ts";
 import type { RunStatus } from "../../../../../schema/run/conductor-api.ts";
 
@@ -13,14 +13,13 @@ test("follows a run until it completes, even if the conductor is unavailable at 
     status: async () => remaining.shift(),
     spec: async () => Promise.reject(new Error("the conductor is restarting")),
   };
-  const console = {
-    ...createConsole(true),
-    terminal: true,
+  const reporter = {
+    ...createReporter(() => {}),
     info: (text: string) => void messages.push(text),
     live() {},
   };
   const { signal } = new AbortController();
-  const finalStatus = await followRun(conductor, console, () => void messages.push("begun"), signal);
+  const finalStatus = await followRun(conductor, reporter, () => void messages.push("begun"), signal);
   expect(finalStatus.state).toBe("complete");
   expect(messages).toEqual(["begun", expect.stringMatching(/driver workers have joined/)]);
 });
@@ -31,7 +30,7 @@ test("keeps following a run that reports a problem until the caller aborts", asy
     status: async () => ({ ...running, state: "complete" as const, problem: "the volume is full" }),
     spec: async () => Promise.reject(new Error("the conductor is restarting")),
   };
-  const console = { ...createConsole(true), info() {}, live() {} };
-  const followed = followRun(conductor, console, () => stop.abort(), stop.signal);
+  const reporter = { ...createReporter(() => {}), info() {}, live() {} };
+  const followed = followRun(conductor, reporter, () => stop.abort(), stop.signal);
   await expect(followed).rejects.toThrow(/abort/i);
 });

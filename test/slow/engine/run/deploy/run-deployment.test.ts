@@ -43,7 +43,7 @@ async function stubStack() {
       loaded: await loadExperiment("examples/kv.yaml", changes),
       stack: { up, recorded: async () => state, isSettled: async () => state.resources.length > 0 },
       connection: { name: "context", kubeconfig, context: "it" },
-      console: { info: vi.fn(), warn: vi.fn() } as never,
+      reporter: { info: vi.fn(), warn: vi.fn() } as never,
       signals: { command: signal, children: signal },
     });
     const failure = await deployment.execute(AbortSignal.abort()).catch(String);

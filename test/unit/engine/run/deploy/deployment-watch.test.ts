@@ -1,5 +1,6 @@
 import type { CoreV1Event, V1Pod, V1PodStatus } from "@kubernetes/client-node";
 import { beforeEach, expect, test } from "vitest";
+import { createReporter } from "../../../../../engine/events.ts";
 import { createDeploymentPoller } from "../../../../../engine/run/deploy/deployment-watch.ts";
 
 let nowMs: number;
@@ -21,12 +22,9 @@ beforeEach(() => {
     listNamespacedPod: async () => ({ items: pods }),
     listNamespacedEvent: async () => ({ items: events }),
   };
-  const reporter = {
-    terminal: false,
-    info: (text: string) => void messages.push(text),
-    warn: (text: string) => void messages.push(`warning: ${text}`),
-    live: () => expect.fail("there is no terminal"),
-  };
+  const reporter = createReporter((event) => {
+    if ("text" in event) messages.push(event.type === "warning" ? `warning: ${event.text}` : event.text);
+  });
   const access = { log: async () => log, run: async () => sockets };
   poll = createDeploymentPoller(api, "orrery-kv", reporter, access, () => nowMs);
 });

@@ -23,11 +23,11 @@ const crashing = {
 
 function replacerWith(deleteNamespacedPod: (request: { name: string }) => Promise<unknown>) {
   const apps = { readNamespacedStatefulSet: async () => ({ status: { updateRevision: "new" } }) };
-  const console = { info: vi.fn(), warn: vi.fn() };
-  const replacer = createMemberReplacer({ core: { deleteNamespacedPod }, apps } as never, "orrery-kv", console);
+  const reporter = { info: vi.fn(), warn: vi.fn() };
+  const replacer = createMemberReplacer({ core: { deleteNamespacedPod }, apps } as never, "orrery-kv", reporter);
   const replace = async (pods: V1Pod[]) =>
     (await replacer({ pods, warnings: [] })).map(({ metadata }) => metadata?.name);
-  return { replace, console };
+  return { replace, reporter };
 }
 
 const refusing = (code: number) => () => Promise.reject(new ApiException(code, "", { message: "not allowed" }, {}));
@@ -43,24 +43,24 @@ test("deletes the stuck pods of an earlier revision, reports each deletion, and 
     { ...leaving, metadata: { ...leaving.metadata, deletionTimestamp: new Date(0) } },
   ];
   const deleted: string[] = [];
-  const { replace, console } = replacerWith(async ({ name }) => deleted.push(name));
+  const { replace, reporter } = replacerWith(async ({ name }) => deleted.push(name));
   expect(await replace(pods)).toEqual(["kv-1", "kv-3", "kv-4"]);
   expect(deleted).toEqual(["kv-0", "kv-2"]);
-  expect(console.info.mock.calls).toEqual([[expect.stringContaining("kv-0")], [expect.stringContaining("kv-2")]]);
+  expect(reporter.info.mock.calls).toEqual([[expect.stringContaining("kv-0")], [expect.stringContaining("kv-2")]]);
 });
 
 test("warns once if a pod cannot be deleted, and keeps checking that pod", async () => {
   const pods = [member("kv-0", "old", pulling), member("kv-1", "new", pulling)];
-  const { replace, console } = replacerWith(refusing(403));
+  const { replace, reporter } = replacerWith(refusing(403));
   expect(await replace(pods)).toEqual(["kv-0", "kv-1"]);
   expect(await replace(pods)).toEqual(["kv-0", "kv-1"]);
-  expect(console.warn).toHaveBeenCalledExactlyOnceWith(
+  expect(reporter.warn).toHaveBeenCalledExactlyOnceWith(
     expect.stringMatching(/not allowed \(HTTP 403\).*permission to delete pods in orrery-kv/),
   );
 });
 
 test.each([404, 409])("does not warn if the pod was already deleted or replaced (HTTP %i)", async (code) => {
-  const { replace, console } = replacerWith(refusing(code));
+  const { replace, reporter } = replacerWith(refusing(code));
   expect(await replace([member("kv-0", "old", pulling)])).toEqual([]);
-  expect(console.warn).not.toHaveBeenCalled();
+  expect(reporter.warn).not.toHaveBeenCalled();
 });

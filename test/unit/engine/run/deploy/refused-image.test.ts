@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import type { CoreV1Event, V1Pod } from "@kubernetes/client-node";
-import { expect, test, vi } from "vitest";
+import { expect, test } from "vitest";
+import { createReporter } from "../../../../../engine/events.ts";
 import { deploy } from "../../../../../engine/run/deploy/deploy.ts";
 import { imagesIn, refusedImageText } from "../../../../../engine/run/deploy/refused-image.ts";
 import { RunFailure } from "../../../../../schema/errors.ts";
@@ -77,7 +78,7 @@ test("aborts pulumi and fails the deployment with the image's name if the image 
   const [pods, events] = waiting();
   const server = await stubCluster({ items: { pods, events } });
   const kubeconfig = await writeKubeconfig(join(await fakeHome(), "kubeconfig"), "it", server);
-  const console = { terminal: false, info: vi.fn(), warn: vi.fn(), live: vi.fn() } as never;
+  const reporter = createReporter(() => {});
   const up = async (
     _cluster: unknown,
     _loaded: unknown,
@@ -95,7 +96,7 @@ test("aborts pulumi and fails the deployment with the image's name if the image 
     stack: { up },
     connection: { kubeconfig, context: "it" } as never,
     loaded: { experiment: { name: "kv", network: { system: "kv" } } } as never,
-    console,
+    reporter,
     signals,
   });
   const expectedMessage = new RegExp(

@@ -2,16 +2,16 @@ import { mkdir, mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { createConsole } from "../../../../../cli/terminal/console.ts";
 import { JournalReader, journalLiveness } from "../../../../../cli/ui/follow-journal.ts";
 import { createTimeSeries } from "../../../../../cli/ui/time-series.ts";
+import { createReporter } from "../../../../../engine/events.ts";
 import { journaledConductor, journalPath, openJournal } from "../../../../../engine/run/journal/journal.ts";
 import { createPodRecorder } from "../../../../../engine/run/journal/record-pods.ts";
 import { unmarkUncollected } from "../../../../../engine/run/journal/uncollected.ts";
 import { loadExperiment } from "../../../../../schema/load.ts";
 import { journaledSpec, statusAfter } from "../../../../support/results/journals.ts";
 
-const quiet = { ...createConsole(true), info() {}, warn() {}, live() {} };
+const quiet = { ...createReporter(() => {}), info() {}, warn() {}, live() {} };
 
 test("a journal reader sees a running command's messages and status, and sees the final error even if the file is then deleted", async () => {
   const results = await mkdtemp(join(tmpdir(), "orrery-journal-test-"));
@@ -21,8 +21,8 @@ test("a journal reader sees a running command's messages and status, and sees th
   const file = journalPath(results, "kv", "r1");
   const reader = new JournalReader(file);
   onTestFinished(() => reader.close());
-  journal.console.info("öffne den Stack");
-  journal.console.live("3 resources done");
+  journal.reporter.info("öffne den Stack");
+  journal.reporter.live("3 resources done");
   const statuses = [statusAfter(1), statusAfter(2), statusAfter(16)];
   const conductor = journaledConductor(
     { status: async () => statuses.shift(), spec: async () => journaledSpec },
@@ -54,7 +54,7 @@ test("a journal that cannot be written causes a warning, but does not fail the c
   const warnings: string[] = [];
   const journal = await openJournal(results, loaded, "r1", { ...quiet, warn: (text) => void warnings.push(text) });
   await expect.poll(() => warnings.join()).toContain("cannot show the progress of run r1");
-  journal.console.info("goes on");
+  journal.reporter.info("goes on");
   journal.close();
 });
 

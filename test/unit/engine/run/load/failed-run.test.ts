@@ -31,7 +31,7 @@ async function stop(delivered: readonly boolean[], { problem, isInterrupted = fa
     run: "r",
     stack,
     signals: { command },
-    console: { warn: (text: string) => void events.push(text) },
+    reporter: { warn: (text: string) => void events.push(text) },
   };
   const result = await stopFailedRun(failed, request, conductor).catch((error: unknown) => error);
   expect(events.slice(0, 2)).toEqual(["stopped", '["run"]']);

@@ -9,7 +9,7 @@ import { RunFailure } from "../../../../../schema/errors.ts";
 function poolOf(slots: number, options: Partial<SlotPoolOptions> = {}, enough = slots) {
   const released: number[] = [];
   const pool = new SlotPool({
-    console: { info: () => undefined, warn: () => undefined },
+    reporter: { info: () => undefined, warn: () => undefined },
     release: async (slot) => void released.push(slot),
     ...options,
   });
