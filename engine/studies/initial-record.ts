@@ -1,5 +1,5 @@
 import { findStudy, readStudy } from "../../analysis/study/folders.ts";
-import { type LoadedStudy, needsOwnNetwork } from "../../schema/study/load.ts";
+import type { LoadedStudy } from "../../schema/study/load.ts";
 import { type StudyRecord, startedRunsOf } from "../../schema/study/record.ts";
 import type { Reporter } from "../events.ts";
 import { stackName } from "../network/pulumi/find-stack.ts";
@@ -23,7 +23,7 @@ export async function initialRecord(
   const stored = folder === undefined ? undefined : await readStudy(folder);
   if (stored?.experiment !== fresh.experiment) return fresh;
   // The mark on the stack shows whether the network is still the study's. Versions that do not write `running` set no mark.
-  const isMarked = needsOwnNetwork(study) && stored.running !== undefined;
+  const isMarked = destroysAtEnd(study, options) && stored.running !== undefined;
   const earlier = isMarked ? { ...stored, wasDeployed: undefined } : stored;
   const isSameStudy = earlier.digest === study.digest;
   if (isSameStudy && isStudyComplete(study, earlier)) return fresh;

@@ -107,7 +107,7 @@ async function runInSlots(
   const { wasDeployed } = stored.record;
   const destroys = kept?.slot !== 1 && destroysAtEnd(study, options);
   slots.progress.begin(1, "finished");
-  await allFinished([runnerOf(1).close(destroys, wasDeployed === true), slots.releaseCopies()]);
+  await allFinished([runnerOf(1).close(destroys, wasDeployed), slots.releaseCopies()]);
   // If a network of this name exists when the study continues, it is the user's.
   if ((destroys || kept?.slot === 1) && wasDeployed === false)
     await writeStudy(stored.folder, { ...stored.record, wasDeployed: undefined });

@@ -6,7 +6,7 @@ import { initialRecord } from "../../../../engine/studies/initial-record.ts";
 import { programDigests } from "../../../../engine/studies/program-digests.ts";
 import { newStudyRecord } from "../../../../engine/studies/study.ts";
 import { StudyRuns } from "../../../../engine/studies/study-runs.ts";
-import { loadCheck } from "../../../../schema/study/load.ts";
+import { loadCheck, loadStudy } from "../../../../schema/study/load.ts";
 import type { StudyRecord } from "../../../../schema/study/record.ts";
 import { temporaryFolder } from "../../../support/toolchain.ts";
 
@@ -61,6 +61,16 @@ test("a changed experiment does not inherit a network that may be the user's", a
 test("a record does not claim a network if the mark on its stack can decide", async () => {
   const { resume } = await unfinishedCard({ running: [] });
   expect(await resume()).toEqual({ isResumed: true, ownsNetwork: false, message: "" });
+});
+
+test("a resumed sweep with --destroy does not claim a network that the user may have deployed since", async () => {
+  const results = await temporaryFolder();
+  const study = await loadStudy("examples/study-kv.yaml");
+  const earlier = { ...newStudyRecord(study, new Date(0)), running: [], wasDeployed: false };
+  await writeStudy(studyFolder(results, earlier), earlier);
+  const resumed = await initialRecord(study, { target: "local", results, destroy: true }, { info: expect.unreachable });
+  expect(resumed.id).toBe(earlier.id);
+  expect(resumed.wasDeployed).toBeUndefined();
 });
 
 test("a rebuild between two runs stops the card", async () => {
