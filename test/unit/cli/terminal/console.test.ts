@@ -27,3 +27,15 @@ test("a log gets the state of the load every five seconds, and no activities", (
   }
   expect(lines).toEqual(["0 s", "5 s", "10 s"]);
 });
+
+test("a log gets the table of slots every twenty seconds", () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const lines: string[] = [];
+  const display = logDisplay((line) => lines.push(line));
+  for (let second = 0; second < 45; second += 1) {
+    display.status({ type: "slots", text: `${second} s` });
+    vi.advanceTimersByTime(1_000);
+  }
+  expect(lines).toEqual(["0 s", "20 s", "40 s"]);
+});
