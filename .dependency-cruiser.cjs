@@ -15,14 +15,14 @@ const layers = {
   presets: ["workloads/core", "nodes/shared", "schema"],
   workloads: ["presets", "checkers", "nodes/shared", "schema"],
   components: ["schema"],
-  targets: cluster,
+  targets: ["workloads/core/pod-exec", ...cluster],
   local: ["targets", ...cluster],
   minikube: ["targets", ...cluster],
   kind: ["targets", ...cluster],
   eks: ["targets", ...cluster],
   stacks: ["checkers/index", "presets/index", "targets", "components", "schema"],
   engine: ["stacks", "targets", "components", "workloads", "analysis", "images", "toolchain", "schema"],
-  library: ["engine", "checkers", "presets/index", "targets", "components", "analysis", "workloads/core", "schema"],
+  library: ["engine", "checkers", "presets/index", "targets", "components", "analysis", "workloads/core", "toolchain", "schema"],
   ci: ["stacks", "eks", "targets", "components", "analysis", "images", "toolchain", "schema"],
   cli: [".*"],
 };
@@ -47,6 +47,12 @@ const onDemand = ["type-only", "dynamic-import"];
 module.exports = {
   forbidden: [
     ...directions,
+    {
+      name: "only-a-lease-changes-a-stack",
+      severity: "error",
+      from: { pathNot: "^engine/network/lease" },
+      to: { path: "^engine/network/pulumi/writable-stack" },
+    },
     {
       name: "nodes-do-not-know-each-other",
       severity: "error",

@@ -1,4 +1,5 @@
 import { join, resolve } from "node:path";
+import pLimit from "p-limit";
 import { allFinished } from "../analysis/all-finished.ts";
 import { studyHeadline, studyOutcome } from "../analysis/study/outcome.ts";
 import { reportCardSuite } from "../analysis/study/report-card-formats.ts";
@@ -7,7 +8,6 @@ import { checkExperiment, type ExperimentJob } from "../ci/job-experiment.ts";
 import { matchFiles, readBaselines } from "../ci/job-inputs.ts";
 import { jobText, publishJob, type ReportPaths, writeJobReports } from "../ci/job-reports.ts";
 import { type FileResult, noResult, worstVerdict } from "../ci/job-result.ts";
-import { createLimiter } from "../engine/limiter.ts";
 import type { ParallelOptions } from "../engine/session.ts";
 import { runOrResumeStudy } from "../engine/studies/run-or-resume.ts";
 import { withClusterSlots } from "../engine/studies/slots/cluster-slots.ts";
@@ -77,7 +77,7 @@ async function runTasks(tasks: readonly Task[], options: JobOptions, session: Co
   const { parallel = 1 } = options;
   const finished = new Map<Task, FileResult>();
   const results = () => tasks.map((task) => finished.get(task) ?? noResult(task.file, unfinished));
-  const inOrder = createLimiter(1);
+  const inOrder = pLimit(1);
   const finish = async (task: Task, result: FileResult): Promise<void> => {
     finished.set(task, result);
     await inOrder(() => writeJobReports(results(), options));

@@ -1,6 +1,8 @@
 /** Runs the experiments of a CI job, each time on a new network. */
+import { randomUUID } from "node:crypto";
 import { toLoadedRun } from "../analysis/compare/runs.ts";
 import { type ExperimentRunner, type JudgedRun, runAndDestroy } from "../ci/job-experiment.ts";
+import { stackName } from "../engine/network/pulumi/find-stack.ts";
 import type { RunOutcome } from "../engine/run/judge/judge.ts";
 import { runIdSequence } from "../engine/run/request.ts";
 import { type ClusterSlots, isInvalidForLackOfCpu } from "../engine/studies/slots/cluster-slots.ts";
@@ -44,15 +46,13 @@ async function runOnNewNetwork(
   options: ResultsOptions,
   slot: Slot,
 ): Promise<FinishedRun> {
-  const stack = new StackRuns(loaded, { ...options, destroy: true }, slot);
+  const { name } = loaded.experiment;
+  const rule = `the network ${name} is already deployed, and a CI job needs a new one.`;
+  const fix = `Run \`orrery destroy ${stackName(name, options)}\` if it is no longer needed, or pass --set name=<another>.`;
+  const refusal = fileInputError("name", rule, fix);
+  const stack = new StackRuns(loaded, { ...options, claim: { id: randomUUID() }, destroy: true, refusal }, slot);
+  await stack.discardNetwork(loaded); // The network of an earlier run is still there if it could not be destroyed.
   const request = await stack.prepareRun(loaded, run);
-  if (stack.wasDeployed) {
-    const rule = `the network ${loaded.experiment.name} is already deployed, and a CI job needs a new one.`;
-    const fix = `Run \`orrery destroy ${request.stack.name}\` if it is no longer needed, or pass --set name=<another>.`;
-    throw fileInputError("name", rule, fix);
-  }
-  // The network of an earlier run is still there if it could not be destroyed.
-  if (!(await request.stack.isEmpty())) await request.stack.destroy(request.signals);
   return await runAndDestroy(
     () => slot.execute({ ...request, isDestroyedAfter: () => true }),
     () => stack.close(!request.signals.command.aborted),

@@ -4,9 +4,10 @@ import { basename } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import { InputError } from "../schema/errors.ts";
 import type { Experiment } from "../schema/experiment.ts";
+import { writtenPathOf } from "../schema/files/included-files.ts";
 import { networkComponent } from "../schema/network/member-pods.ts";
 import { hasInitialData, layoutOf, savedNetworkOf } from "../schema/saved/layout.ts";
-import { type DataRecord, noInitialData } from "./kubernetes/stored-data.ts";
+import { type DataRecord, noInitialData, sourcePathSuffix } from "./kubernetes/stored-data.ts";
 
 /** Returns the entries of the data record that name the origin of a network's data, and their defaults. */
 export function originRecord(network: Experiment["network"]): Record<"madeWith" | "unrecorded", DataRecord> {
@@ -17,8 +18,13 @@ export function originRecord(network: Experiment["network"]): Record<"madeWith" 
     ["network.from", saved && `the network that was saved at ${saved.manifest.savedAt} (${saved.id})`],
     ...layout.volumes.map(({ section, source }) => [`${section}.volume.from`, source && basename(source)]),
   ];
+  // Earlier versions recorded only the base name, so the path has no default.
+  const paths = layout.volumes.map(({ section, source }) => [
+    `${section}${sourcePathSuffix}`,
+    source && writtenPathOf(source),
+  ]);
   return {
-    madeWith: Object.fromEntries(origins.filter(([, origin]) => origin !== undefined)),
+    madeWith: Object.fromEntries([...origins, ...paths].filter(([, origin]) => origin !== undefined)),
     unrecorded: Object.fromEntries(origins.map(([field]) => [field, noInitialData])),
   };
 }

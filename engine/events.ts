@@ -1,6 +1,7 @@
 /** The progress that the engine reports. The caller decides whether and how to display it. */
 
 import type { Progress, ProgressSize, ProgressStep } from "../toolchain/progress.ts";
+import type { RunOutcome } from "./run/judge/judge.ts";
 
 export type ProgressEvent =
   /** A line that is worth keeping. A `note` concerns the installation of a tool or an image. */
@@ -11,6 +12,9 @@ export type ProgressEvent =
   | { readonly type: "idle" }
   /** The number of ready pods has changed during a deployment. */
   | { readonly type: "pods"; readonly text: string; readonly ready: number; readonly total: number }
+  /** A single run has its ID and its journal, or its verdict. */
+  | { readonly type: "run-started"; readonly run: string }
+  | { readonly type: "verdict"; readonly outcome: RunOutcome }
   /** The state of a run, about twice per second. */
   | { readonly type: "load"; readonly text: string; readonly run: string }
   /** The state of all slots of a study, with one line for each. */

@@ -30,7 +30,11 @@ export interface TargetOptions {
   readonly set?: Changes;
 }
 
+/** What to do with changes that were made by hand in the cluster. By default, a run is refused. */
+export type DriftPolicy = "restore" | "allow";
+
 export interface RunOptions extends TargetOptions {
+  readonly drift?: DriftPolicy | undefined;
   /** The results folder. */
   readonly results: string;
 }

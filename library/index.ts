@@ -1,4 +1,4 @@
-/** The package `orrery`: defines and reads experiments, and analyzes and compares results. All exports are stable. */
+/** The package `orrery`: defines, deploys and runs experiments, and analyzes and compares results. All exports are stable. */
 
 import { resolve } from "node:path";
 import { type CompareNamedOptions, compareNamed } from "../analysis/compare/comparison-input.ts";
@@ -7,6 +7,14 @@ import { registerBuiltInCheckers } from "../checkers/index.ts";
 import { registerBuiltInPresets } from "../presets/index.ts";
 import type { Comparison } from "../schema/results/comparison.ts";
 import type { Summary } from "../schema/results/summary.ts";
+import type {
+  CheckOptions,
+  CheckResult,
+  DeployOptions,
+  ExperimentSource,
+  Network,
+  RunResult,
+} from "./network-types.ts";
 
 export { InputError, type Problem } from "../schema/errors.ts";
 export type { Experiment, WrittenExperiment } from "../schema/experiment.ts";
@@ -24,9 +32,39 @@ export type {
   CustomMember,
   CustomRequest,
 } from "../schema/systems/custom-connector.ts";
+export type {
+  CheckOptions,
+  CheckResult,
+  DeployOptions,
+  ExperimentSource,
+  Network,
+  OrreryEvent,
+  RunChanges,
+  RunResult,
+} from "./network-types.ts";
 
 registerBuiltInCheckers();
 registerBuiltInPresets();
+
+/**
+ * Deploys a new network. `await using` destroys it at the end of the block, and `orrery gc` does if the program is killed.
+ *
+ * @throws InputError if the experiment is invalid, or a network of its name is deployed or in use
+ */
+export async function deploy(experiment: ExperimentSource, options: DeployOptions = {}): Promise<Network> {
+  return await (await import("./network.ts")).deployTemporaryNetwork(experiment, options);
+}
+
+/** Runs an experiment once on a new network, and destroys that network. Every verdict is returned, not thrown. */
+export async function run(experiment: ExperimentSource, options: DeployOptions = {}): Promise<RunResult> {
+  const network = await deploy(experiment, options);
+  return await network.run().finally(network.destroy);
+}
+
+/** Runs the standard scenarios of `orrery check`, always from the start. */
+export async function check(experiment: ExperimentSource, options: CheckOptions = {}): Promise<CheckResult> {
+  return await (await import("./network.ts")).runReportCard(experiment, options);
+}
 
 /**
  * Computes the summary and verdict of a run without writing any files.

@@ -96,9 +96,16 @@ export async function networkNeededBy(files: readonly string[]): Promise<string 
   return missingNetwork(resourcesIn((await Promise.all(files.map((file) => readSource(file)))).flatMap(documentsIn)));
 }
 
+const writtenForms = new WeakMap<object, WrittenExperiment>();
+
+/** Returns the argument from which {@link defineExperiment} made an experiment. Any other value is returned as it is. */
+export const writtenFormOf = (experiment: object): object => writtenForms.get(experiment) ?? experiment;
+
 /** Checks and resolves an experiment written as a TypeScript object. */
 export function defineExperiment(written: WrittenExperiment): Experiment {
-  return resolveExperiment(written, () => undefined).experiment;
+  const { experiment } = resolveExperiment(written, () => undefined);
+  writtenForms.set(experiment, written);
+  return experiment;
 }
 
 /** Settings of {@link parseExperiment}. */

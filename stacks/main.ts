@@ -11,21 +11,7 @@ import { deployExperiment } from "./program.ts";
 registerBuiltInCheckers();
 registerBuiltInPresets();
 
-/**
- * The entry point for the `pulumi` CLI. It deploys one experiment to one cluster target. The configuration keys, all
- * prefixed with `orrery:`, are:
- *
- * - `experiment`: the file path, or several paths as JSON
- * - `set`: field overrides, by path
- * - `target`: a target name from targets/registry.ts
- * - `context`: the kubeconfig context
- * - `images`: image references, by name
- * - `options`: the options of the target
- * - `rootSecret`: the secret that `orrery init` generates
- * - `run`: the ID of the run to execute; if absent, only the network is deployed
- * - `expires`: the time at which the network's `ttl` expires
- * - `slotOf`: marks a temporary network, which `orrery gc` may destroy once its command has ended
- */
+/** The entry point for the `pulumi` CLI. It deploys one experiment to one cluster. README.md lists the configuration keys. */
 const config = new pulumi.Config("orrery");
 // Pulumi runs a program in the folder of its `main` file, which is <project>/stacks.
 const project = dirname(process.cwd());

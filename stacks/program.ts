@@ -82,6 +82,8 @@ function requireKnownKeys(): void {
     "rootSecret",
     "run",
     "expires",
+    "activeRun",
+    "createdBy",
     "slotOf",
   ];
   const keys = Object.keys(pulumi.runtime.allConfig()).filter((key) => key.startsWith("orrery:"));

@@ -1,8 +1,10 @@
-/** Runs shell scripts that move data into and out of pods. */
+/** Runs commands in pods, and waits for pods. */
+
 import { Readable, Writable } from "node:stream";
 import { setTimeout as delay } from "node:timers/promises";
 import type { KubeConfig, V1Pod } from "@kubernetes/client-node";
 import { RunFailure } from "../schema/errors.ts";
+import type { PodCommand } from "../schema/run/spec.ts";
 import { podShell } from "../schema/run/spec.ts";
 import { coreApi, ifFound } from "./kube-client.ts";
 import { attachToPod } from "./pod-session.ts";
@@ -13,22 +15,33 @@ export interface PodPlace {
   readonly pod: string;
 }
 
-interface Script {
-  /** A container of the shell image. */
-  readonly container: string;
-  readonly text: string;
+interface CommandStreams {
   readonly stdin?: Readable;
+  /** It is ended if the command succeeds. */
   readonly stdout?: Writable;
-  readonly signal: AbortSignal;
+  readonly signal?: AbortSignal;
 }
 
-/** @throws RunFailure with the script's messages if it fails, or the error of `stdin` */
-export async function runScript(place: PodPlace, { container, text, stdin, stdout, signal }: Script): Promise<void> {
+/** Returns the command that runs a script in a container of the shell image. */
+export const shellScript = (text: string, container = podShell.container): PodCommand => ({
+  container,
+  command: [...podShell.command, "-c", text],
+});
+
+/**
+ * @returns the output that did not go to `stdout`
+ * @throws RunFailure with the command's last messages if it fails, or the error of `stdin`
+ */
+export async function runInPod(
+  place: PodPlace,
+  command: PodCommand,
+  { stdin, stdout, signal }: CommandStreams = {},
+): Promise<string> {
   let messages = "";
   const collect = () =>
     new Writable({
       write(chunk, _, done) {
-        messages = `${messages}${chunk}`.slice(-1_000);
+        messages += chunk;
         done();
       },
     });
@@ -40,11 +53,13 @@ export async function runScript(place: PodPlace, { container, text, stdin, stdou
     stderr: collect(),
     tty: false,
     needsEndOfInput: stdin !== undefined,
-    signal: AbortSignal.any([signal, inputFailure.signal]),
+    signal: AbortSignal.any([inputFailure.signal, signal ?? []].flat()),
   };
-  const command = { container, command: [...podShell.command, "-c", text] };
   const code = await attachToPod(place.config, place, command, streams).finally(() => stdin?.destroy());
-  if (code !== 0) throw new RunFailure(`${place.pod}: ${messages.trim() || `a command exited with code ${code}`}`);
+  if (code !== 0)
+    throw new RunFailure(`${place.pod}: ${messages.trim().slice(-1_000) || `a command exited with code ${code}`}`);
+  stdout?.end();
+  return messages;
 }
 
 interface PodCondition {

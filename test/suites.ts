@@ -318,6 +318,8 @@ export const suites = {
     setup: ["cluster"],
     covers: ["components/kubernetes", "engine/{network,run,studies}", "stacks", "targets"],
   },
+  /** Changes by hand, collection from another machine, a resumed sweep, and data outside the volume. */
+  ownership: { level: "all", include: e2e("ownership"), setup: ["cluster"], covers: ["engine/{network,save}"] },
   /** Runs and searches in which the user's connector throws, or a driver is killed. */
   "driver-failures": {
     level: "all",

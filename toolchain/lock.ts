@@ -26,6 +26,8 @@ export interface LockOptions {
    * path.
    */
   readonly onWait?: (holder: string) => void;
+  /** Returns the error to throw instead of waiting, also if this process holds the lock. */
+  readonly refuse?: (holder: string) => Error;
 }
 
 /** The interval at which a holder refreshes its lock's modification time, in milliseconds. */
@@ -44,16 +46,24 @@ const abandonedAfterMs = 300_000;
  * lock periodically.
  */
 export async function withLock<T>(path: string, body: () => Promise<T>, options: LockOptions = {}): Promise<T> {
+  const unlock = await takeLock(path, options);
+  try {
+    return await body();
+  } finally {
+    await unlock();
+  }
+}
+
+/** Takes a lock as {@link withLock} does, and returns the function that releases it. */
+export async function takeLock(path: string, options: LockOptions): Promise<() => Promise<void>> {
   const token = await acquire(path, options);
   const touching = setInterval(() => {
     touch(path).catch(() => {}); // A failure is ignored, because the next refresh follows soon.
   }, refreshIntervalMs).unref();
-  try {
-    return await body();
-  } finally {
+  return async () => {
     clearInterval(touching);
     await release(path, token);
-  }
+  };
 }
 
 async function touch(lock: string): Promise<void> {
@@ -93,8 +103,10 @@ async function acquire(path: string, options: LockOptions): Promise<string> {
         await removeOldStale(path);
         continue;
       }
+      const description = `process ${holder.pid} on ${holder.host} (lock ${path})`;
+      if (options.refuse !== undefined) throw options.refuse(description);
       const isOther = holder.pid !== process.pid || holder.host !== hostname();
-      if (isOther && !hasReportedWait) options.onWait?.(`process ${holder.pid} on ${holder.host} (lock ${path})`);
+      if (isOther && !hasReportedWait) options.onWait?.(description);
       hasReportedWait ||= isOther;
       await sleep(100, undefined, options.signal === undefined ? {} : { signal: options.signal });
     }

@@ -5,13 +5,20 @@ import { firstViolation, measuredValue } from "./requirements.ts";
 
 /** Returns the reason for the verdict as one short sentence that starts in lowercase. */
 export function conclusion(summary: Summary): string {
+  const { drift = [] } = summary.environment ?? {};
+  const shown = drift.length > 3 ? [...drift.slice(0, 2), `environment.json lists ${drift.length - 2} more`] : drift;
+  const difference = drift.length === 0 ? "" : `; the network differed from the experiment: ${shown.join("; ")}`;
+  return `${verdictReason(summary)}${difference}.`;
+}
+
+function verdictReason(summary: Summary): string {
   switch (summary.verdict) {
     case "pass":
-      return `${passReason(summary)}.`;
+      return passReason(summary);
     case "fail":
-      return `the run failed because ${summary.damage?.[0]?.text ?? violationCause(summary) ?? unmetObjective(summary)}.`;
+      return `the run failed because ${summary.damage?.[0]?.text ?? violationCause(summary) ?? unmetObjective(summary)}`;
     case "invalid":
-      return `this run says nothing about the network${invalidReason(summary)}.`;
+      return `this run says nothing about the network${invalidReason(summary)}`;
   }
 }
 

@@ -1,5 +1,6 @@
+import { existsSync } from "node:fs";
 import { readdir } from "node:fs/promises";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { fileInputError } from "../../schema/errors.ts";
 
 /** The name of the folder for an experiment's studies, which is a sibling of its run folders. */
@@ -47,10 +48,12 @@ export async function foldersIn(path: string): Promise<string[]> {
 /**
  * Returns the folder of a run.
  *
- * @param argument `<experiment>/<run-id>`, or `<experiment>` for its newest run
+ * @param argument The folder's path, `<experiment>/<run-id>`, or `<experiment>` for its newest run
  * @throws InputError if there is no such run
  */
 export async function findRun(results: string, argument: string): Promise<string> {
+  const isRunFolder = ["spec.json", "conductor.json"].some((file) => existsSync(join(argument, file)));
+  if (isRunFolder && (argument.startsWith(".") || !existsSync(join(results, argument)))) return resolve(argument);
   const [experiment = "", run] = argument.replace(/\/$/, "").split("/").slice(-2);
   const folders = await runFolders(results, experiment);
   const found = run === undefined ? folders.at(-1) : folders.find((folder) => folder.endsWith(`/${run}`));

@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import { mkdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { InputError, messageOf } from "../../schema/errors.ts";
@@ -54,7 +55,9 @@ export async function findStudy(results: string, name: string): Promise<string |
   for (const experiment of await experimentNames(results)) {
     const [study = "", id] = parts[0] === experiment && parts.length > 1 ? parts.slice(1) : parts;
     const folder = join(results, experiment, studiesFolder, study);
-    const found = (await foldersIn(folder)).findLast((one) => id === undefined || one === id);
+    // A command that is killed before its first write leaves a folder without a record.
+    const recorded = (await foldersIn(folder)).filter((one) => existsSync(join(folder, one, recordFile)));
+    const found = recorded.findLast((one) => id === undefined || one === id);
     if (study !== "" && found !== undefined) return join(folder, found);
   }
   return undefined;

@@ -18,7 +18,7 @@ export const savedData: BuiltInChecker = {
   metrics: {},
   violations: { "lost-saved-data": { description: "Data of the saved network was lost or changed." } },
   plan: (experiment, system) => {
-    const { network, waive, prepareFor = [] } = experiment;
+    const { network, waive } = experiment;
     const layout = system.savedLayout?.(network);
     if (layout?.from === undefined) return undefined;
     const { manifest } = readSavedNetwork(layout.from);
@@ -26,21 +26,21 @@ export const savedData: BuiltInChecker = {
     const { isArchive, settle = limits.settleMs } = system.finality?.(network) ?? {};
     const resumeLimitMs = layout.countsSlots ? 4 * settle : undefined;
     const sample = waive?.includes("saved-data") ? emptySample : manifest.sample;
-    const wipesPods = prepareFor.some(emptiesVolumes);
-    const saved = { savedAt, generation, sample, isArchive, wipesPods, resumeLimitMs };
+    const saved = { savedAt, generation, sample, isArchive, resumeLimitMs };
     return { spec: { saved }, afterLoadMs: 3 * readBackLimitMs + (resumeLimitMs ?? 0) };
   },
   beforeJoin: async (worker) => {
     if (worker.spec.saved !== undefined)
       await (await import("./resumption.ts")).awaitResumption(worker, worker.spec.saved);
   },
+  afterSave: async (worker) => await (await import("./after-save.ts")).checkSample(worker),
   record: async (worker) => {
     const { saved } = worker.spec;
     return saved && worker.index === 0 ? (await import("./record.ts")).record(worker, saved) : undefined;
   },
-  judge: async ({ spec, faults, observations }) => {
+  judge: async ({ spec, faults, conductor, observations }) => {
     const wipes = faults.filter(({ kind }) => emptiesVolumes(kind));
-    const wipedPods = wipes.flatMap(({ members }) => members.map(({ pod }) => pod));
+    const wipedPods = conductor.emptiedPods ?? wipes.flatMap(({ members }) => members.map(({ pod }) => pod));
     return spec.saved && (await import("./judge.ts")).judge({ ...spec.saved, wipedPods }, observations[0]);
   },
 };

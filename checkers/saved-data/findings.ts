@@ -29,7 +29,7 @@ export const hasResponded = ({ status }: Pick<Reading, "status">): boolean =>
   status !== "unread" && status !== "silent";
 
 export interface SavedRun extends SavedPlan {
-  /** The pods whose volume this run has emptied. */
+  /** The pods whose volume a fault has emptied since the network was restored. */
   readonly wipedPods?: readonly string[];
 }
 

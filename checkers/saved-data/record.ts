@@ -7,7 +7,7 @@ import type { BuiltInRecorder, DriverWorker } from "../../workloads/core/recorde
 import { differenceOf, readSubject, type SubjectReaders } from "../../workloads/core/saved-subjects.ts";
 import { findingsOf, hasResponded, type Reading } from "./findings.ts";
 
-type Worker = Pick<DriverWorker, "spec" | "clock" | "stop"> & {
+export type Worker = Pick<DriverWorker, "spec" | "clock" | "stop"> & {
   readonly system: Pick<DriverWorker["system"], "blocks">;
   readonly connector: Pick<DriverWorker["connector"], "readBackAt">;
 };
@@ -17,7 +17,7 @@ const pauseUs = 2_000_000;
 const unwrittenKey = { kind: "write", key: "w0-unwritten" } as const;
 
 /** Reads the sample after the load. Missing data is read again for a while, because a member may still be building an index. */
-export function record({ spec, system, connector, clock, stop }: Worker, plan: SavedPlan): BuiltInRecorder {
+export function record({ spec, system, connector, clock, stop }: Worker, plan: SavedPlan) {
   const readers = { ...connector, blocks: system.blocks?.(spec.parameters) };
   const pods = [...new Set([...comparedPods(spec.endpoints), ...readBackPods(spec)])].filter(({ removed }) => !removed);
   const { items } = plan.sample;
@@ -55,7 +55,7 @@ export function record({ spec, system, connector, clock, stop }: Worker, plan: S
       }
     },
     finish: () => ({ observations: readings }),
-  };
+  } satisfies BuiltInRecorder;
 }
 
 /** Returns the height of each pod's chain, or undefined for a pod that does not report it. */

@@ -10,11 +10,9 @@ import { previewMarkdown } from "../../ci/markdown.ts";
 import { previewOf, type StackChange } from "../../ci/preview.ts";
 import { postPreview } from "../../ci/pull-request-comment.ts";
 import { stackChanges } from "../../ci/stack-changes.ts";
-import { stackName, withStoredOptions } from "../../engine/network/pulumi/find-stack.ts";
+import { openStack, stackName, withStoredOptions } from "../../engine/network/pulumi/find-stack.ts";
 import { projectFolder } from "../../engine/network/pulumi/project.ts";
-import { ExperimentStack } from "../../engine/network/pulumi/stack.ts";
-import { fileConfig } from "../../engine/network/pulumi/stack-file.ts";
-import { chooseTarget, preparePulumi, targetName } from "../../engine/run/prepare/target.ts";
+import { chooseTarget, targetName } from "../../engine/run/prepare/target.ts";
 import { workOptions } from "../../engine/session.ts";
 import { EnvironmentError, fileInputError, InputError, RunFailure } from "../../schema/errors.ts";
 import { loadExperiment } from "../../schema/load.ts";
@@ -126,15 +124,14 @@ const graphs = new Command("graphs")
 async function previewWithEngine(
   rendered: readonly StackChange[],
   options: CommonOptions,
-  { console, signals }: CommandSession,
+  session: CommandSession,
 ): Promise<StackChange[]> {
-  const pulumi = await preparePulumi({ reporter: console, signals });
   const previewed: StackChange[] = [];
   for (const change of rendered) {
     const file = join(folder, change.experiment);
     const loaded = change.after && (await loadExperiment(file));
     const name = loaded?.experiment.name;
-    const stack = name && (await ExperimentStack.open(stackName(name, options), pulumi, console));
+    const stack = name && (await openStack(stackName(name, options), session));
     if (!stack) {
       previewed.push(change);
       continue;
@@ -148,8 +145,7 @@ async function previewWithEngine(
         previewed.push(change);
         continue;
       }
-      await stack.configure({ ...fileConfig(loaded), run: undefined, ...config });
-      const { events } = await stack.preview(connection, loaded, signals);
+      const { events } = await stack.preview(connection, loaded, config, session.signals);
       previewed.push({ ...place, engine: engineChanges(events) });
     } catch (error) {
       if (!(error instanceof RunFailure || error instanceof InputError || error instanceof EnvironmentError))
@@ -157,7 +153,7 @@ async function previewWithEngine(
       previewed.push({ ...place, error: error.message });
     }
   }
-  console.settle();
+  session.console.settle();
   return previewed;
 }
 

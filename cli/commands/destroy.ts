@@ -1,3 +1,5 @@
+import { acquireNetwork } from "../../engine/network/lease.ts";
+import { withStackLocks } from "../../engine/network/locks.ts";
 import { findStack } from "../../engine/network/pulumi/find-stack.ts";
 import { type CommonOptions, deployedArgumentHelp, deployedCommand, openSession } from "../terminal/session.ts";
 
@@ -12,11 +14,7 @@ export const command = deployedCommand()
   .action(async (argument: string, options: DestroyOptions) => {
     const session = openSession(options);
     const stack = await findStack(argument, options, session);
-    await stack.destroy(session.signals);
-    await stack.configure({ run: undefined, expires: undefined, slotOf: undefined });
-    if (options.remove === true) {
-      await stack.remove();
-    }
+    await withStackLocks(async (locks) => (await acquireNetwork(stack.name, locks, session)).destroyOnRequest(options));
     session.console.settle();
     session.console.result(`stack ${stack.name} is destroyed`, { stack: stack.name });
   });

@@ -36,7 +36,8 @@ export const command = deployedCommand()
         `volumes: ${mounts.map(({ mountPath }) => mountPath).join(", ") || "none"}; Ctrl-D leaves the shell`,
       );
     }
-    const attach: Attach = (streams) => attachToPod(config, podAddress(pod), program, streams);
+    const attach: Attach = (streams) =>
+      attachToPod(config, podAddress(pod), program, { ...streams, needsAllOutput: true });
     try {
       const result = await (options.json === true ? collectOutput : streamOutput)(attach, signals.command);
       console.result("", result);
@@ -71,7 +72,9 @@ async function streamOutput(attach: Attach, interrupt: AbortSignal) {
 
 async function collectOutput(attach: Attach, signal: AbortSignal) {
   const outputs = { stdout: new PassThrough(), stderr: new PassThrough() };
-  const ended = attach({ ...outputs, stdin: process.stdin, tty: false, signal });
+  const ended = attach({ ...outputs, stdin: process.stdin, tty: false, signal }).finally(() => {
+    for (const output of Object.values(outputs)) output.end();
+  });
   const [code, stdout, stderr] = await Promise.all([ended, text(outputs.stdout), text(outputs.stderr)]);
   return { code, stdout, stderr };
 }

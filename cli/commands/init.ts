@@ -1,4 +1,4 @@
-import { openOrCreateStack } from "../../engine/run/prepare/stack.ts";
+import { initializeStack } from "../../engine/run/prepare/stack.ts";
 import { readExperiment } from "../read-experiment.ts";
 import { type CommonOptions, filesArgument, openSession, setOption, targetCommand } from "../terminal/session.ts";
 
@@ -9,8 +9,7 @@ export const command = targetCommand()
   .action(async (files: string[], options: CommonOptions) => {
     const session = openSession(options);
     const loaded = await readExperiment(files, session, options);
-    const { stack, config } = await openOrCreateStack(loaded, options, session);
-    await stack.configure(config);
+    const stack = await initializeStack(loaded, options, session);
     const use = `eval "$(npx orrery env)" && pulumi preview --stack ${stack.name}`;
     session.console.result(`stack ${stack.name} is ready for: ${use}`, { stack: stack.name });
   });

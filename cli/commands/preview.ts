@@ -1,8 +1,10 @@
-import { withStoredOptions } from "../../engine/network/pulumi/find-stack.ts";
+import { describeDrift } from "../../engine/network/drift/find-drift.ts";
+import { openStack, stackName, withStoredOptions } from "../../engine/network/pulumi/find-stack.ts";
+import { storedSettings } from "../../engine/network/pulumi/stack-file.ts";
 import { describeData, planOnCluster } from "../../engine/run/plan/plan.ts";
-import { openOrCreateStack } from "../../engine/run/prepare/stack.ts";
+import { initializeStack } from "../../engine/run/prepare/stack.ts";
 import { type ChosenTarget, chooseTarget } from "../../engine/run/prepare/target.ts";
-import type { SetUpOptions } from "../../engine/run/run.ts";
+import type { SetUpOptions } from "../../engine/run/set-up.ts";
 import { EnvironmentError } from "../../schema/errors.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
 import { objectName, type RenderedResource } from "../../stacks/render.ts";
@@ -34,17 +36,24 @@ export const command = deploymentCommand().action(async (files: string[], given:
   }
   const { data } = await planOnCluster(chosen, connection, loaded, options.discardData);
   const lines = describeData(data);
-  const { stack, config } = await openOrCreateStack(loaded, options, session, connection);
+  // The settings of a deployed stack describe its network, so a preview must not change them.
+  const name = stackName(loaded.experiment.name, options);
+  const existing = (await storedSettings(name)).rootSecret === undefined ? undefined : await openStack(name, session);
+  const stack =
+    existing && !(await existing.isEmpty()) ? existing : await initializeStack(loaded, options, session, connection);
   const isLostElsewhere = (await stack.presence(connection)) === "lost elsewhere";
   if (isLostElsewhere || data.outcome === "discarded") {
     const resources = await fullPlan(chosen, loaded);
     session.console.result([...lines, planText(resources)].join("\n"), { cluster: true, data, resources });
     return;
   }
-  await stack.configure({ ...config, run: undefined });
-  const { text, changes } = await stack.preview(connection, loaded, session.signals);
+  const drift = describeDrift(await stack.drift(connection));
+  const driftLines =
+    drift.length === 0 ? [] : ["changed in the cluster, which `orrery up --drift restore` undoes:", ...drift];
+  const { text, changes } = await stack.preview(connection, loaded, chosen.config, session.signals);
+  const output = [...lines, text, driftLines.join("\n  ")].join("\n").trimEnd();
   session.console.settle();
-  session.console.result([...lines, text].join("\n"), { cluster: true, stack: stack.name, changes, data });
+  session.console.result(output, { cluster: true, stack: stack.name, changes, data, drift });
 });
 
 /** Returns every resource that `up` would create on an empty cluster. */

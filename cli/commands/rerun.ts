@@ -3,16 +3,16 @@ import { differencesSince } from "../../analysis/compare/compare.ts";
 import { readRunRecord, toLoadedRun } from "../../analysis/compare/runs.ts";
 import { findRun } from "../../analysis/results/run-folders.ts";
 import { readSummary } from "../../analysis/stored-summary.ts";
-import type { RunOutcome } from "../../engine/run/judge/judge.ts";
 import { readExperiment } from "../read-experiment.ts";
 import type { RunCommandOptions } from "../terminal/run-command.ts";
-import { type CommonOptions, openSession, targetCommand } from "../terminal/session.ts";
+import { type CommonOptions, driftOption, openSession, targetCommand } from "../terminal/session.ts";
 
 /** `orrery rerun <run>`: repeats the experiment of an earlier run. */
 export const command = targetCommand()
   .argument("<run>", "experiment/run-id, or an experiment name for its latest run")
   .option("-o, --results <folder>", "results folder", "results")
   .option("--destroy", "destroy the stack afterwards, unless it was already deployed")
+  .addOption(driftOption())
   .action(async (argument: string, given: RunCommandOptions) => {
     const session = openSession(given);
     const results = resolve(given.results);
@@ -22,15 +22,13 @@ export const command = targetCommand()
     const loaded = await readExperiment([join(folder, "experiment.yaml")], session);
     // Pulumi and the Kubernetes client load slowly, so they are imported after the input is validated.
     const { runAndPrint } = await import("../terminal/run-command.ts");
-    const onVerdict = ({ analysis }: RunOutcome): void => {
-      const differences = differencesSince(earlier.record, toLoadedRun(analysis).record);
-      session.console.info(
-        differences.length === 0
-          ? `same conditions as ${earlier.record.run}`
-          : [`differs from ${earlier.record.run}:`, ...differences.map((text) => `  ${text}`)].join("\n"),
-      );
-    };
-    await runAndPrint(loaded, { ...options, onVerdict }, session);
+    const { analysis } = await runAndPrint(loaded, options, session);
+    const differences = differencesSince(earlier.record, toLoadedRun(analysis).record);
+    session.console.info(
+      differences.length === 0
+        ? `same conditions as ${earlier.record.run}`
+        : [`differs from ${earlier.record.run}:`, ...differences.map((text) => `  ${text}`)].join("\n"),
+    );
   });
 
 /** Returns the options that select the earlier run's cluster, unless the command line already selects a cluster. */

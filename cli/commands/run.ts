@@ -1,12 +1,13 @@
 import { readExperiment } from "../read-experiment.ts";
 import type { RunCommandOptions } from "../terminal/run-command.ts";
-import { deploymentCommand, freshOption, openSession } from "../terminal/session.ts";
+import { deploymentCommand, driftOption, freshOption, openSession } from "../terminal/session.ts";
 
 /** `orrery run <experiment>`: deploys the network, runs the workload and computes the verdict. */
 export const command = deploymentCommand()
   .option("-o, --results <folder>", "results folder", "results")
   .option("--destroy", "destroy the network after the run, whatever the verdict, unless it existed before the run")
   .option(...freshOption)
+  .addOption(driftOption())
   .option("--ui", "watch the run in the web UI")
   .action(async (files: string[], options: RunCommandOptions) => {
     const session = openSession(options);

@@ -34,7 +34,8 @@ export const command = deployedCommand()
 
 /** Returns a conductor client for the stack's current run. */
 async function conductorOfStack(stack: ExperimentStack): Promise<ConductorClient> {
-  const { run } = await storedSettings(stack.name);
+  const settings = await storedSettings(stack.name);
+  const run = settings.activeRun ?? settings.run;
   if (run === undefined) {
     throw fileInputError("", `stack ${stack.name} has no run.`, "Start one with `orrery run` in another terminal.");
   }

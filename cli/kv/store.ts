@@ -1,14 +1,16 @@
+import { PassThrough } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
 import { AppsV1Api, type KubeConfig } from "@kubernetes/client-node";
 import type { z } from "zod";
 import { httpPort } from "../../components/kv/kv-plan.ts";
 import { type Forwarding, forwardPort } from "../../engine/network/cluster/forward.ts";
-import { runInPod } from "../../engine/network/cluster/pod-command.ts";
 import { conductorServicePort, sendProxiedRequest } from "../../engine/network/cluster/proxied-request.ts";
 import { type MembersState, type membersRequestSchema, membersSchema } from "../../schema/actions/membership-api.ts";
-import { fileInputError, RunFailure } from "../../schema/errors.ts";
+import { EnvironmentError, fileInputError, RunFailure } from "../../schema/errors.ts";
 import type { PodCommand } from "../../schema/run/spec.ts";
 import { coreApi, withClusterErrors } from "../../targets/kube-client.ts";
+import { runInPod } from "../../targets/pod-script.ts";
+import { ConnectionLost } from "../../targets/pod-session.ts";
 import { crashCommand, pauseCommand, resumeCommand } from "../../workloads/conductor/faults/signal-scripts.ts";
 import { type Member, parseErrorMessage } from "./client.ts";
 
@@ -137,7 +139,15 @@ export class DeployedStore {
   }
 
   async #run(pod: string, command: PodCommand, onOutput?: () => void): Promise<void> {
-    await runInPod(this.#config, { namespace: this.namespace, pod }, command, onOutput);
+    const stdout = new PassThrough().on("data", () => onOutput?.());
+    await runInPod({ config: this.#config, namespace: this.namespace, pod }, command, { stdout }).catch(
+      (error: unknown) => {
+        if (error instanceof ConnectionLost) return; // A command that crashes the member may end with it.
+        throw error instanceof EnvironmentError
+          ? new RunFailure(`${error.what} Retry when \`status\` lists it.`)
+          : error;
+      },
+    );
   }
 }
 

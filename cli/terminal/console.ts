@@ -55,6 +55,9 @@ function showEvent(event: ProgressEvent, display: Display): unknown {
       return display.progress.fail(event.task, event.reason);
     case "idle":
       return display.settle();
+    case "run-started":
+    case "verdict":
+      return; // The command prints its own result.
     default:
       return display.status(event);
   }

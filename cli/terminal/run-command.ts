@@ -1,6 +1,8 @@
 /** The output that `orrery run` and `orrery rerun` share. */
 
 import { resolve } from "node:path";
+import { createReporter } from "../../engine/events.ts";
+import { withStackLocks } from "../../engine/network/locks.ts";
 import type { RunOutcome } from "../../engine/run/judge/judge.ts";
 import type { RunOnceOptions } from "../../engine/run/run.ts";
 import { runOnce } from "../../engine/run/run.ts";
@@ -20,21 +22,20 @@ export async function runAndPrint(
   loaded: LoadedExperiment,
   options: RunCommandOptions,
   session: CommandSession,
-): Promise<void> {
+): Promise<RunOutcome> {
   let closePage: ReturnType<typeof serveRunPage> | undefined;
   let hasVerdict = false;
-  const onStart = (run: string): void => {
-    if (options.ui === true)
-      closePage = serveRunPage(resolve(options.results), `${loaded.experiment.name}/${run}`, session);
-  };
-  const onVerdict = (outcome: RunOutcome): void => {
-    printVerdict(outcome, session.console);
-    options.onVerdict?.(outcome);
-    process.exitCode = exitCodes[outcome.summary.verdict];
-    hasVerdict = true;
-  };
+  const reporter = createReporter((event) => {
+    if (event.type === "run-started" && options.ui === true) {
+      closePage = serveRunPage(resolve(options.results), `${loaded.experiment.name}/${event.run}`, session);
+    } else if (event.type === "verdict") {
+      printVerdict(event.outcome, session.console);
+      process.exitCode = exitCodes[event.outcome.summary.verdict];
+      hasVerdict = true;
+    } else session.reporter.emit(event);
+  });
   try {
-    await runOnce(loaded, { ...options, onStart, onVerdict }, session);
+    return await withStackLocks((locks) => runOnce(loaded, options, locks, { ...session, reporter }));
   } finally {
     await closePage?.(hasVerdict);
   }

@@ -1,4 +1,4 @@
-import { type Command, InvalidArgumentError } from "commander";
+import { type Command, InvalidArgumentError, Option } from "commander";
 import type { RunOptions, Session, TargetOptions } from "../../engine/session.ts";
 import type { Changes } from "../../schema/load.ts";
 import { targetNames } from "../../targets/registry.ts";
@@ -66,6 +66,12 @@ export const setOption = [
 export const deployedCommand = (): Command => targetCommand().option(...setOption);
 
 export const freshOption = ["--fresh", "start a new network: first destroy the deployed one and all its data"] as const;
+
+export const driftOption = (): Option =>
+  new Option("--drift <action>", "undo or allow changes that were made by hand in the cluster").choices([
+    "restore",
+    "allow",
+  ]);
 
 /** Creates a command that deploys an experiment or previews its deployment. */
 export function deploymentCommand(): Command {

@@ -1,4 +1,5 @@
 /** The options and the output that `orrery study` and `orrery check` share. */
+
 import { relative } from "node:path";
 import { type Command, InvalidArgumentError } from "commander";
 import { studyOutcome, studyText } from "../../analysis/study/outcome.ts";
@@ -12,7 +13,7 @@ import { parseDuration } from "../../schema/units.ts";
 import { openInBrowser } from "./browser.ts";
 import { terminalFormat } from "./console.ts";
 import { parallelOption } from "./parallel-option.ts";
-import { type CommandSession, setOption, targetCommand } from "./session.ts";
+import { type CommandSession, driftOption, setOption, targetCommand } from "./session.ts";
 
 export interface StudyCommandOptions extends StudyOptions {
   readonly open?: boolean;
@@ -26,6 +27,7 @@ export const studyCommand = (): Command =>
     .option("--budget <duration>", "time limit, such as 20m; the same command continues later", parseDurationOption)
     .addOption(parallelOption("auto for report cards and fault searches, otherwise 1"))
     .option("--keep-failed", "stop at the first run that fails, and keep its network for diagnosis")
+    .addOption(driftOption())
     .option("--open", "open the page in the browser");
 
 function parseDurationOption(text: string): number {

@@ -217,6 +217,7 @@ export function compareData(known: DataRecord, wanted: DataRecord): DataChange[]
   return Object.entries(wanted).flatMap(([field, after]) => {
     const before = known[field];
     if (before === undefined || before === after) return [];
+    if (field.endsWith(sourcePathSuffix)) return sourcePathChanges(field, before, after);
     if (isOriginField(field)) return originChanges(field, before, after);
     return field.endsWith(".storage") ? sizeChanges(field, before, after) : settingChanges(field, before, after);
   });
@@ -230,6 +231,16 @@ export const isOriginField = (field: string): boolean => field === "network.from
 function originChanges(field: string, before: string, after: string): DataChange[] {
   const reason = `the deployed network started from ${before}, and starting from ${after} would overwrite its data.`;
   return [{ field, before, after, outcome: "lost", reason }];
+}
+
+export const sourcePathSuffix = ".volume.from.path";
+
+/** The experiment in a run folder has absolute paths, which match the relative ones that they were resolved from. */
+function sourcePathChanges(key: string, before: string, after: string): DataChange[] {
+  const isResolved = (path: string, written: string) =>
+    path.startsWith("/") && path.endsWith(`/${written.replace(/^(\.\.\/)+/, "")}`);
+  if (isResolved(before, after) || isResolved(after, before)) return [];
+  return originChanges(key.replace(/\.path$/, ""), before, after);
 }
 
 function sizeChanges(field: string, before: string, after: string): DataChange[] {

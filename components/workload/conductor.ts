@@ -112,7 +112,7 @@ export class Conductor extends pulumi.ComponentResource {
       ...faultRules,
       ...(resizable === undefined ? [] : scalingRules(resizable)),
       ...(args.wipes === true
-        ? [{ apiGroups: [""], resources: ["persistentvolumeclaims"], verbs: ["get", "delete"] }]
+        ? [{ apiGroups: [""], resources: ["persistentvolumeclaims"], verbs: ["get", "delete"] }, dataRecordRule]
         : []),
       ...(args.holds === true
         ? [{ apiGroups: [""], resources: ["configmaps"], resourceNames: [holdName], verbs: ["patch"] }]
@@ -195,13 +195,20 @@ const scalingRules = ({ set, record }: Resizable): k8s.types.input.rbac.v1.Polic
   { apiGroups: [""], resources: ["configmaps"], resourceNames: [record], verbs: ["patch"] },
 ];
 
+const dataRecordRule = {
+  apiGroups: [""],
+  resources: ["configmaps"],
+  resourceNames: [dataRecordName],
+  verbs: ["patch"],
+};
+
 /**
  * The permissions to change the pod templates of the namespace's StatefulSets, and to record which versions can no
  * longer read the data.
  */
 const upgradeRules: k8s.types.input.rbac.v1.PolicyRule[] = [
   { apiGroups: ["apps"], resources: ["statefulsets"], verbs: ["get", "patch"] },
-  { apiGroups: [""], resources: ["configmaps"], resourceNames: [dataRecordName], verbs: ["patch"] },
+  dataRecordRule,
   { apiGroups: [""], resources: ["pods"], verbs: ["patch"] }, // A new pod waits until its scheduling gate is removed.
   { apiGroups: [""], resources: ["pods/log"], verbs: ["get"] }, // Logs signal a planned stop, and explain a crash.
 ];

@@ -1,30 +1,40 @@
 import { existsSync } from "node:fs";
 import { join, relative } from "node:path";
+import { namespaceOf } from "../../components/names.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
 import type { Summary } from "../../schema/results/summary.ts";
+import { kubeConfigOf } from "../../targets/kube-client.ts";
 import type { ClusterRetryOptions } from "../network/cluster/retry.ts";
-import type { ExperimentStack } from "../network/pulumi/stack.ts";
-import type { Session } from "../session.ts";
+import type { RunPlace } from "../network/cluster/run-objects.ts";
+import type { LeasedStack, NetworkLease } from "../network/lease.ts";
+import type { DriftPolicy, Session } from "../session.ts";
 import { resultsName } from "../studies/slots/slot-names.ts";
 import type { RunJournal } from "./journal/journal.ts";
 import type { PreparedTarget } from "./prepare/target.ts";
 
 /** A stack that is ready for `pulumi up`. */
 export interface ReadyStack {
-  readonly stack: ExperimentStack;
+  readonly network: NetworkLease;
+  readonly stack: LeasedStack;
   readonly target: PreparedTarget;
-  /** True if the network was deployed before this command. A failed first deployment does not count. */
-  readonly wasDeployed: boolean;
 }
 
 /** Inputs of one run. */
-export interface RunRequest extends Session, Omit<ReadyStack, "wasDeployed"> {
+export interface RunRequest extends RunContext {
+  readonly stack: LeasedStack;
+  readonly target: PreparedTarget;
+  /** The run's journal, if the caller has already opened it. */
+  readonly journal?: RunJournal;
+  readonly drift?: DriftPolicy | undefined;
+}
+
+/** The inputs of the stages after the deployment. */
+export interface RunContext extends Session {
+  readonly target: Pick<PreparedTarget, "connection">;
   readonly loaded: LoadedExperiment;
   readonly run: string;
   /** Results folder. */
   readonly results: string;
-  /** The run's journal, if the caller has already opened it. */
-  readonly journal?: RunJournal;
   /** Returns true if the network is certain to be destroyed after a run with this result, so that diagnostics may harm it. */
   readonly isDestroyedAfter?: (summary: Summary) => boolean;
   /** Returns the highest number of other networks that the command has had during the run. */
@@ -49,13 +59,13 @@ export function runIdSequence(taken: readonly string[] = []): (now: Date) => str
 }
 
 /** Returns the retry options for requests after the load, so that one failed request does not lose the results. */
-export const retryOptions = ({ signals, reporter }: RunRequest): ClusterRetryOptions => ({
+export const retryOptions = ({ signals, reporter }: RunContext): ClusterRetryOptions => ({
   signal: signals.command,
   warn: reporter.warn,
 });
 
 /** Prints how to recover the results after the command has failed. */
-export function warnWhereResultsAre({ results, loaded, run, reporter }: RunRequest): void {
+export function warnWhereResultsAre({ results, loaded, run, reporter }: RunContext): void {
   const id = `${resultsName(loaded)}/${run}`;
   const folder = relative(process.cwd(), results);
   const argument = folder === "results" ? id : `${id} --results ${folder}`;
@@ -65,3 +75,8 @@ export function warnWhereResultsAre({ results, loaded, run, reporter }: RunReque
       : `the results of run ${run} are still in the cluster; \`orrery collect ${argument}\` fetches and judges them`,
   );
 }
+
+export const placeOf = ({ target, loaded }: Pick<RunContext, "target" | "loaded">): RunPlace => ({
+  config: kubeConfigOf(target.connection),
+  namespace: namespaceOf(loaded.experiment.name),
+});

@@ -3,135 +3,104 @@
  * `orrery up` and studies reuse the first three (`setUp`); studies then repeat the next four (`executeRun`) on one stack.
  */
 
+import { randomUUID } from "node:crypto";
 import { resolve } from "node:path";
-import type { TargetConnection } from "../../components/cluster-target.ts";
+import { uncollectedRuns } from "../../analysis/results/run-folders.ts";
 import { namespaceOf } from "../../components/names.ts";
-import { EnvironmentError, messageOf, RunFailure } from "../../schema/errors.ts";
+import { EnvironmentError, messageOf } from "../../schema/errors.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
-import type { NodeObservations } from "../../schema/results/node-incidents.ts";
-import type { RunStatus } from "../../schema/run/conductor-api.ts";
-import { requireImages } from "../../targets/images.ts";
 import { coreApi, kubeConfigOf } from "../../targets/kube-client.ts";
-import { fileError, requireWritable } from "../../toolchain/file-errors.ts";
-import { retryClusterRequest } from "../network/cluster/retry.ts";
+import { requireWritable } from "../../toolchain/file-errors.ts";
+import type { StackLocks } from "../network/locks.ts";
 import { requireWritableProject } from "../network/pulumi/project.ts";
-import { ExperimentStack } from "../network/pulumi/stack.ts";
-import type { Session, TargetOptions } from "../session.ts";
-import { requireNoSlotUser } from "../studies/slots/temporary-stacks.ts";
-import { requireInitialData } from "./check/initial-data.ts";
-import { requirePreflight, requireSupportedFaults } from "./check/preflight.ts";
-import { requireFreeNamespace, requireSupportedChange } from "./check/stack-checks.ts";
+import type { Session } from "../session.ts";
+import { resultsName } from "../studies/slots/slot-names.ts";
 import { destroyAfterRuns, keptStackText } from "./clean-up/clean-up.ts";
-import { collect } from "./collect/collect.ts";
+import { deploy } from "./deploy/deploy.ts";
 import { RunDeployment } from "./deploy/run-deployment.ts";
+import { collectAndJudge, importJudge } from "./finish.ts";
+import { describeRun } from "./journal/description.ts";
 import { openJournal } from "./journal/journal.ts";
-import { saveProjectCommit } from "./journal/project-commit.ts";
+import { projectCommit } from "./journal/project-commit.ts";
 import { recordPods } from "./journal/record-pods.ts";
 import { unmarkUncollected } from "./journal/uncollected.ts";
 import type { RunOutcome } from "./judge/judge.ts";
-import type { ConductorClient } from "./load/conductor-client.ts";
-import { hasResults } from "./load/failed-run.ts";
-import { conductorFor, superviseLoad, waitForCompletion } from "./load/load.ts";
-import { describeData, planFor, planFromScratch, planOnCluster } from "./plan/plan.ts";
-import { findCluster } from "./prepare/find-cluster.ts";
-import { attachToCluster, programConfig } from "./prepare/stack.ts";
-import { prepareRunningCluster, startClusterAndBuildImages } from "./prepare/target.ts";
-import { newRunId, type ReadyStack, type RunRequest, retryOptions, warnWhereResultsAre } from "./request.ts";
-
-export interface SetUpOptions extends TargetOptions {
-  /** Destroys the deployed network if the experiment cannot use its data. */
-  readonly discardData?: boolean;
-  /** Destroys the deployed network and its data once all checks have passed. */
-  readonly fresh?: boolean;
-  /** Keeps the mark of a temporary stack. Without it, the network belongs to the user from now on. */
-  readonly slotOf?: string | undefined;
-}
+import { conductorFor, superviseLoad } from "./load/load.ts";
+import { type ReadyStack, type RunRequest, runIdSequence } from "./request.ts";
+import type { SetUpOptions } from "./set-up.ts";
+import { setUp } from "./set-up.ts";
 
 export interface RunOnceOptions extends SetUpOptions {
   /** Results folder. */
   readonly results: string;
   /** Destroys the stack after the verdict, unless it was already deployed. */
   readonly destroy?: boolean;
-  /** Receives the ID of the run, once its journal exists. */
-  readonly onStart?: (run: string) => void;
-  /** Receives the outcome before the network is destroyed. */
-  readonly onVerdict?: (outcome: RunOutcome) => void;
 }
 
-/** Runs an experiment through all stages. */
-export async function runOnce(loaded: LoadedExperiment, options: RunOnceOptions, session: Session): Promise<void> {
+/** Deploys a network without a run. Changes that were made by hand cause only a warning. */
+export async function deployNetwork(
+  loaded: LoadedExperiment,
+  options: SetUpOptions,
+  locks: StackLocks,
+  session: Session,
+): Promise<ReadyStack> {
+  const ready = await setUp(loaded, { drift: "allow", ...options }, locks, session);
+  await deploy({ ...session, stack: ready.stack, connection: ready.target.connection, loaded });
+  return ready;
+}
+
+/** Runs an experiment through all stages. The event `verdict` comes before the network is destroyed. */
+export async function runOnce(
+  loaded: LoadedExperiment,
+  options: RunOnceOptions,
+  locks: StackLocks,
+  session: Session,
+): Promise<RunOutcome> {
   const { reporter } = session;
   const results = resolve(options.results);
   await requireWritable(results, "Choose another results folder: --results <folder>.");
   await requireWritableProject();
-  const run = newRunId(new Date());
+  const run = runIdSequence(await uncollectedRuns(results, resultsName(loaded)))(new Date());
   const journal = await openJournal(results, loaded, run, reporter);
-  options.onStart?.(run);
+  reporter.emit({ type: "run-started", run });
+
   // Prepare, plan, check. If one of them fails, the run has not started and leaves no record.
-  const ready = await setUp(loaded, options, { ...session, reporter: journal.reporter }).catch(async (error) => {
+  const { destroy = false, claim = destroy ? { id: randomUUID() } : undefined } = options;
+  const journaled = { ...session, reporter: journal.reporter };
+  const ready = await setUp(loaded, { ...options, claim }, locks, journaled).catch(async (error) => {
     journal.note({ failed: messageOf(error) });
     journal.close();
     await unmarkUncollected(results, loaded, run);
     throw error;
   });
-  const { stack, target } = ready;
+  const { network, stack, target } = ready;
 
   // Deploy, load, collect, judge.
+  let outcome: RunOutcome;
   try {
-    const isDestroyedAfter = () => options.destroy === true && !ready.wasDeployed;
-    const outcome = await executeRun({ loaded, ...ready, run, results, journal, isDestroyedAfter, ...session });
-    options.onVerdict?.(outcome);
+    const isDestroyedAfter = () => destroy && network.isOwned;
+    outcome = await executeRun({
+      loaded,
+      stack,
+      target,
+      run,
+      results,
+      journal,
+      isDestroyedAfter,
+      drift: options.drift,
+      ...session,
+    });
+    reporter.emit({ type: "verdict", outcome });
   } catch (error) {
-    if (!(error instanceof EnvironmentError)) reporter.warn(keptStackText(stack.name));
+    if (!(error instanceof EnvironmentError) && claim?.slotOf === undefined) reporter.warn(keptStackText(stack.name));
     throw error;
   } finally {
     if (target.afterwards !== undefined) reporter.info(target.afterwards);
   }
 
   // Clean up.
-  if (options.destroy === true) await destroyAfterRuns(ready, session);
-}
-
-/**
- * Runs the prepare, plan and check stages. It starts the cluster, builds images and, with `--discard-data` or
- * `--fresh`, may destroy the deployed network.
- */
-export async function setUp(loaded: LoadedExperiment, given: SetUpOptions, session: Session): Promise<ReadyStack> {
-  const { reporter, signals } = session;
-
-  // Prepare and plan. If the cluster is already running, planning comes first, so that a change that loses data is
-  // rejected before the slow image builds.
-  const { chosen, name, running } = await findCluster(loaded, given, reporter);
-  if (given.slotOf === undefined) await requireNoSlotUser(name);
-  await requireSupportedFaults(chosen, running, loaded.experiment);
-  const planOn = (cluster: TargetConnection) =>
-    given.fresh === true ? planFromScratch(chosen, loaded) : planOnCluster(chosen, cluster, loaded, given.discardData);
-  const early = running && (await planOn(running));
-  if (early?.data.outcome !== "kept") await requireInitialData(loaded, session);
-  const target = await (early === undefined
-    ? startClusterAndBuildImages(chosen, await planFor(chosen, loaded), session)
-    : prepareRunningCluster(chosen, early.plan, session));
-  const { plan, data } = early ?? (await planOn(target.connection));
-
-  // Check. The stack is created only after the preflight checks pass.
-  const [existing] = await Promise.all([
-    ExperimentStack.open(name, target.pulumi, reporter),
-    requirePreflight(chosen, target.connection, plan, reporter),
-  ]);
-  const stack = existing ?? (await ExperimentStack.create(name, target.pulumi, reporter));
-  await attachToCluster(stack, target.connection, session);
-  await requireFreeNamespace(stack, target.connection, loaded.experiment.name);
-  if (data.changes.length > 0) describeData(data).forEach(reporter.info);
-  if (data.outcome === "discarded" && !(await stack.isEmpty())) {
-    await requireImages(chosen.module, chosen.settings, plan.images); // The deployment would check this too late.
-    reporter.info(`destroying stack ${stack.name} and its data, to start a new network`);
-    await stack.destroy(signals);
-  }
-  await requireSupportedChange(stack, loaded.experiment);
-
-  await stack.configure({ ...(await programConfig(loaded)), ...target.config, slotOf: given.slotOf });
-  const wasDeployed = (await stack.presence(target.connection)) === "deployed" && !(await stack.isLeftOver());
-  return { stack, target, wasDeployed };
+  if (destroy) await destroyAfterRuns(ready, reporter);
+  return outcome;
 }
 
 /** Runs the deploy, load, collect and judge stages, and records their progress in the run's journal. */
@@ -140,15 +109,14 @@ export async function executeRun(request: RunRequest): Promise<RunOutcome> {
   const { connection } = request.target;
   const conductor = await conductorFor(request);
   const journal = request.journal ?? (await openJournal(results, loaded, run, reporter));
-  const deployment = new RunDeployment({ ...request, reporter: journal.reporter, connection });
+  const description = describeRun(loaded, request.target, { commit: await projectCommit(request, reporter) });
+  const deployment = new RunDeployment({ ...request, reporter: journal.reporter, connection, description });
   let hasSucceeded = false;
   const recording = new AbortController();
   void recordPods(coreApi(kubeConfigOf(connection)), namespaceOf(loaded.experiment.name), journal, recording.signal);
   try {
-    await saveProjectCommit(request, reporter);
-
-    // Deploy. `orrery watch` and a resumed study find the run in the stack's configuration.
-    await stack.configure({ run });
+    // Deploy. `orrery watch` finds the run in the stack's configuration.
+    await stack.configure({ activeRun: run });
     const loadStarted = new AbortController();
     // The judge loads while the drivers start. The later import reports any error.
     const deployed = deployment.execute(loadStarted.signal, () => void importJudge().catch(() => undefined));
@@ -168,9 +136,7 @@ export async function executeRun(request: RunRequest): Promise<RunOutcome> {
       reporter.warn(`run ${run} completed, but its deployment then failed: ${messageOf(error)}`);
     });
     journal.note({ doing: "collecting the results" });
-    const outcome = await collectAndJudge(request, conductor, completed, nodes);
-    await stack.configure({ run: undefined }); // the next `pulumi up` must not repeat the run
-    return outcome;
+    return await collectAndJudge(request, conductor, { completed, nodes, description: deployment.description });
   } catch (error) {
     journal.note({ failed: messageOf(error) });
     throw error;
@@ -178,42 +144,6 @@ export async function executeRun(request: RunRequest): Promise<RunOutcome> {
     recording.abort();
     await deployment.close(hasSucceeded);
     journal.close();
-  }
-}
-
-/**
- * Resumes a run whose command was killed: waits for the load to end, then collects and judges.
- *
- * @returns undefined if the conductor does not know the run, or the run never started or was aborted
- * @throws ServiceUnreachable if the conductor does not respond
- */
-export async function resumeRun(request: RunRequest): Promise<RunOutcome | undefined> {
-  const conductor = await conductorFor(request);
-  const status = await retryClusterRequest(() => conductor.status(), { ...retryOptions(request), forMs: 60_000 });
-  if (!hasResults(status)) return undefined;
-  const outcome = await collectAndJudge(request, conductor, await waitForCompletion(request, conductor));
-  await request.stack.configure({ run: undefined });
-  return outcome;
-}
-
-/** These modules are imported lazily, because they load slowly. */
-const importJudge = () => Promise.all([import("./judge/judge.ts"), import("./collect/diagnostics.ts")]);
-
-async function collectAndJudge(
-  request: RunRequest,
-  conductor: ConductorClient,
-  completed: RunStatus,
-  nodes: NodeObservations = { incidents: [] },
-) {
-  try {
-    const collected = await collect(request, conductor, completed, nodes);
-    const [{ judgeRun }, { collectDiagnostics }] = await importJudge();
-    return await judgeRun(collected.folder, null, (analysis) =>
-      collectDiagnostics(request, conductor, collected, analysis),
-    );
-  } catch (error) {
-    warnWhereResultsAre(request);
-    const refused = fileError(error);
-    throw refused === undefined ? error : new RunFailure(refused.message, { cause: error });
+    await stack.configure({ activeRun: undefined }).catch((error: unknown) => reporter.warn(messageOf(error)));
   }
 }

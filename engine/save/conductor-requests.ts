@@ -5,12 +5,14 @@ import { runToken } from "../../schema/derived-keys.ts";
 import { EnvironmentError, RunFailure } from "../../schema/errors.ts";
 import { runTokenHeader } from "../../schema/run/conductor-api.ts";
 import { endpointSchema } from "../../schema/run/spec.ts";
-import { sampleLimitMs, savePath, saveTokenName } from "../../schema/saved/api.ts";
-import { type SavedSample, sampleSchema } from "../../schema/saved/sample.ts";
+import type { SampleCheck } from "../../schema/saved/api.ts";
+import { sampleCheckSchema, sampleLimitMs, savePath, saveTokenName } from "../../schema/saved/api.ts";
+import { sampleSchema } from "../../schema/saved/sample.ts";
 import { systemOf } from "../../schema/systems/index.ts";
 import { conductorServicePort, sendProxiedRequest } from "../network/cluster/proxied-request.ts";
 import type { ExperimentStack } from "../network/pulumi/stack.ts";
 import type { DeployedNetwork } from "./network-state.ts";
+import type { SavedContent } from "./saved-file.ts";
 
 /** Returns a client for the routes that schema/saved/api.ts specifies. */
 export async function connectToConductor(
@@ -39,14 +41,21 @@ export async function connectToConductor(
       `the conductor in ${namespace} answered ${status} for the ${route}: ${body.toString().slice(0, 300)}`,
     );
   };
+  const { depth = 0, isArchive } = systemOf(experiment.network).finality?.(experiment.network) ?? {};
+  const planSpec = async () => {
+    const endpoints = z.array(endpointSchema).parse((await stack.outputs()).members);
+    const place = { namespace, endpoints, podSelector: {}, conductorUrl: "http://localhost" };
+    return planRun({ ...experiment, faults: [], actions: [] }, "save", place);
+  };
   return {
     renewLease: () => post("lease", {}),
-    async readSample(): Promise<SavedSample> {
-      const endpoints = z.array(endpointSchema).parse((await stack.outputs()).members);
-      const place = { namespace, endpoints, podSelector: {}, conductorUrl: "http://localhost" };
-      const spec = planRun({ ...experiment, faults: [], actions: [] }, "save", place);
-      const depth = systemOf(experiment.network).finality?.(experiment.network).depth ?? 0;
-      return sampleSchema.parse(await post("sample", { spec, depth }));
+    readSample: async () => sampleSchema.parse(await post("sample", { spec: await planSpec(), depth })),
+    async checkSample({ savedAt, generation, sample }: SavedContent["manifest"]): Promise<SampleCheck> {
+      if (sample.items.length === 0) return {};
+      const saved = { savedAt, generation, sample, isArchive };
+      return sampleCheckSchema.parse(
+        await post("check", { spec: { ...(await planSpec()), saved }, waive: experiment.waive }),
+      );
     },
   };
 }

@@ -1,4 +1,5 @@
 /** Reads everything that is saved of a network besides its volumes and its sample. */
+
 import { AppsV1Api, type KubeConfig } from "@kubernetes/client-node";
 import { addressConfigMapName } from "../../components/custom/stable-addresses.ts";
 import { storedData } from "../../components/systems.ts";
@@ -9,6 +10,7 @@ import { setupSecrets } from "../../schema/network/setup.ts";
 import type { SavedKeys } from "../../schema/saved/manifest.ts";
 import type { NetworkLayout } from "../../schema/saved/network-layout.ts";
 import { coreApi, ifFound } from "../../targets/kube-client.ts";
+import { revisionOf, versionKey } from "../../workloads/conductor/pod.ts";
 import { unpackArchive } from "../../workloads/setup/archive.ts";
 import type { SavedPod } from "./volume-reader.ts";
 
@@ -30,11 +32,14 @@ export async function findSavedPods({ config, namespace, experiment, layout }: D
   const { items: pods } = await coreApi(config).listNamespacedPod({ namespace });
   return layout.volumes.flatMap((set) => {
     const name = volumes.find(({ field }) => field === set.sizeField)?.set;
-    const length = sets.find(({ metadata }) => metadata?.name === name)?.spec?.replicas || set.pods;
+    const { spec, status } = sets.find(({ metadata }) => metadata?.name === name) ?? {};
+    const revision = spec?.template.metadata?.labels?.[versionKey] ?? status?.updateRevision;
+    const length = spec?.replicas || set.pods;
     return Array.from({ length }, (_, ordinal) => {
       const pod = `${name}-${ordinal}`;
       const object = pods.find(({ metadata }) => metadata?.name === pod && metadata.deletionTimestamp === undefined);
-      if (object !== undefined) return { config, namespace, pod, object, set, ordinal };
+      const isOutdated = revisionOf({ metadata: { ...object?.metadata } }) !== revision;
+      if (object !== undefined) return { config, namespace, pod, object, set, ordinal, isOutdated };
       throw new EnvironmentError(
         `There is no pod ${pod} in ${namespace}, so its volume cannot be read.`,
         "Run `orrery up` first.",

@@ -3,8 +3,9 @@
 import { allFinished } from "../../analysis/all-finished.ts";
 import type { TargetConnection } from "../../components/cluster-target.ts";
 import { namespaceOf } from "../../components/names.ts";
-import { EnvironmentError, fileInputError, formatNameList, messageOf } from "../../schema/errors.ts";
+import { EnvironmentError, fileInputError, messageOf } from "../../schema/errors.ts";
 import type { Experiment } from "../../schema/experiment.ts";
+import type { SampleCheck } from "../../schema/saved/api.ts";
 import { layoutOf, savedNetworkOf } from "../../schema/saved/layout.ts";
 import { type Manifest, type SavedVolume, volumeFolderOf } from "../../schema/saved/manifest.ts";
 import { fixedAddressesFix, fixedAddressesRule, whyNotSavable } from "../../schema/saved/problems.ts";
@@ -12,13 +13,13 @@ import { emptySample, type SavedSample } from "../../schema/saved/sample.ts";
 import { TransferProgress } from "../../stacks/restore/transfer-progress.ts";
 import { VolumeEntries } from "../../stacks/restore/volume-entries.ts";
 import { coreApi, kubeConfigOf } from "../../targets/kube-client.ts";
-import { isReady } from "../network/cluster/pods.ts";
 import { hasUpgradedMembers } from "../network/pulumi/namespaces.ts";
 import { RunLock } from "../network/pulumi/run-lock.ts";
 import type { ExperimentStack } from "../network/pulumi/stack.ts";
 import type { Session } from "../session.ts";
 import { connectToConductor } from "./conductor-requests.ts";
 import { type DeployedNetwork, findSavedPods, readNetworkObjects } from "./network-state.ts";
+import { offVolumeFix, requireSafeRestart } from "./safe-restart.ts";
 import { type AppendArchive, type SavedContent, writeSavedFile } from "./saved-file.ts";
 import { waitForRestart, whilePaused, whileStopped } from "./stop-members.ts";
 import { programsOf, readVolume, startReader, type VolumeReader } from "./volume-reader.ts";
@@ -57,24 +58,27 @@ async function saveStoppedNetwork(request: SaveRequest, network: DeployedNetwork
     throw new EnvironmentError(`${stack.name} was not saved, because it could not be restored: ${rule}`, fix);
   };
   const pods = await findSavedPods(network);
-  const unready = pods.filter(({ object }) => !isReady(object)).map(({ pod }) => pod);
-  if (unready.length > 0)
-    throw new EnvironmentError(
-      `${stack.name} cannot be stopped cleanly; not ready: ${formatNameList(unready)}.`,
-      "Wait for these pods, or add --as-is to save a damaged network.",
-    );
+  await requireSafeRestart(stack.name, pods, signals.command);
   const contentWith = await describeNetwork(request, network, refuse);
   const conductor = await connectToConductor(network, stack, signals.command);
+  let restarted: Promise<void> | undefined;
   const manifest = await writeSavedFile(path, async (append) => {
     reporter.info("reading a sample of the data");
     const sample = await conductor.readSample();
     const readers = await allFinished(pods.map((pod) => startReader(pod, signals.command)));
-    return await whileStopped(pods, conductor.renewLease, request, async (isClean) =>
+    const content = await whileStopped(pods, conductor.renewLease, request, async (isClean) =>
       contentWith({ sample, isClean, volumes: await copyVolumes(readers, append, request, refuse) }),
     );
+    reporter.info("waiting for the members to start again, and checking that they still have the sample");
+    restarted = waitForRestart(pods, signals.command);
+    const { lost, unknown } = await restarted
+      .then(() => conductor.checkSample(content.manifest))
+      .catch((error: unknown): SampleCheck => ({ unknown: messageOf(error) }));
+    if (lost !== undefined) refuse(`after their restart, ${lost}.`, offVolumeFix);
+    if (unknown !== undefined) reporter.warn(`${path} is written, but its sample could not be checked: ${unknown}`);
+    return content;
   });
-  reporter.info(`${path} is complete; waiting for the members to start again`);
-  await waitForRestart(pods, signals.command);
+  await restarted;
   return manifest;
 }
 

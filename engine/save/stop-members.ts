@@ -7,7 +7,7 @@ import { allFinished } from "../../analysis/all-finished.ts";
 import { formatNameList, messageOf } from "../../schema/errors.ts";
 import { saveLeaseMs, stoppedImagePrefix } from "../../schema/saved/api.ts";
 import { coreApi, ifFound } from "../../targets/kube-client.ts";
-import { runScript, waitForPod } from "../../targets/pod-script.ts";
+import { runInPod, shellScript, waitForPod } from "../../targets/pod-script.ts";
 import { pidsFunction } from "../../workloads/conductor/faults/container-scripts.ts";
 import { killedExitCode } from "../../workloads/conductor/pod.ts";
 import { isReady } from "../network/cluster/pods.ts";
@@ -75,7 +75,7 @@ export async function whilePaused<Result>(
 ): Promise<Result> {
   const pauses = readers.map((reader) => {
     const [stdin, stdout] = [new PassThrough(), new PassThrough()];
-    const ended = runScript(reader, { container: reader.container, text: pauseScript(reader), stdin, stdout, signal });
+    const ended = runInPod(reader, shellScript(pauseScript(reader), reader.container), { stdin, stdout, signal });
     return { stdin, ended, begun: Promise.race([once(stdout, "data"), ended]) };
   });
   const heartbeat = setInterval(() => {

@@ -9,7 +9,7 @@ import type { VolumeSet } from "../../schema/saved/network-layout.ts";
 import { type Chunks, chunkBytes, inLargeChunks, scanArchive } from "../../stacks/restore/tar-streams.ts";
 import type { VolumeEntries } from "../../stacks/restore/volume-entries.ts";
 import { coreApi } from "../../targets/kube-client.ts";
-import { type PodPlace, runScript, waitForPod } from "../../targets/pod-script.ts";
+import { type PodPlace, runInPod, shellScript, waitForPod } from "../../targets/pod-script.ts";
 import { isMemberContainer } from "../../workloads/conductor/pod.ts";
 
 /** A pod with a volume to save. */
@@ -18,6 +18,8 @@ export interface SavedPod extends PodPlace {
   readonly object: V1Pod;
   readonly set: VolumeSet;
   readonly ordinal: number;
+  /** True if its StatefulSet would replace it with a pod of another version. */
+  readonly isOutdated: boolean;
 }
 
 export interface VolumeReader extends SavedPod {
@@ -55,9 +57,7 @@ export async function* readVolume(reader: VolumeReader, entries: VolumeEntries, 
   const abandoned = new AbortController();
   // Kubernetes can drop the output that is still in transit when a command exits, so the script waits for the reader.
   const text = `tar -c --numeric-owner -C / ${volumeFolderOf(reader.pod)} && read -r _`;
-  const script = runScript(reader, {
-    container: reader.container,
-    text,
+  const script = runInPod(reader, shellScript(text, reader.container), {
     stdin,
     stdout,
     signal: AbortSignal.any([signal, abandoned.signal]),

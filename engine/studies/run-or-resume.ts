@@ -4,6 +4,7 @@ import { writeStudy } from "../../analysis/study/folders.ts";
 import { writeStudyReports } from "../../analysis/study/reports.ts";
 import { type LoadedStudy, needsOwnNetwork } from "../../schema/study/load.ts";
 import { type StudyRecord, type StudyRun, startedRunsOf } from "../../schema/study/record.ts";
+import type { Claim } from "../network/lease.ts";
 import type { RunOptions, Session } from "../session.ts";
 import { isFaultStudy, runSearch } from "./fault-search.ts";
 import { initialRecord } from "./initial-record.ts";
@@ -12,7 +13,7 @@ import type { StudyDependencies } from "./recorded-runs.ts";
 import { runScenarios } from "./scenario-study.ts";
 import { type ClusterSlots, withClusterSlots } from "./slots/cluster-slots.ts";
 import { StoredStudy } from "./stored-study.ts";
-import { runStudy } from "./study.ts";
+import { isStudyComplete, runStudy } from "./study.ts";
 import { StudyRuns } from "./study-runs.ts";
 import { withSupportedFaults } from "./supported-faults.ts";
 
@@ -44,10 +45,11 @@ export async function runOrResumeStudy(
   const experiments = study.points.map(({ loaded }) => loaded);
   return await withClusterSlots({ parallel, experiments, options }, session, async (slots) => {
     const results = resolve(options.results);
-    const stored = new StoredStudy(results, await initialRecord(study, { ...options, results }, session.reporter));
+    const { record, claim } = await initialRecord(study, { ...options, results }, session.reporter);
+    const stored = new StoredStudy(results, record);
     try {
       await slots.removeLeftovers(startedRunsOf(stored.record).map(({ slot }) => slot));
-      const kept = await runInSlots({ study, file, options: { ...options, results }, stored }, slots, session);
+      const kept = await runInSlots({ study, file, options: { ...options, results }, stored, claim }, slots, session);
       return { record: stored.record, page: resolve(stored.folder, "study.html"), kept };
     } finally {
       if (stored.record.runs.length > 0) await writeStudyReports(stored.folder, stored.record);
@@ -61,22 +63,22 @@ interface OpenStudy {
   readonly file: string;
   readonly options: StudyOptions;
   readonly stored: StoredStudy;
+  readonly claim: Claim;
 }
 
 /** @returns the stack that `--keep-failed` has kept, if any */
 async function runInSlots(
-  { study, file, options, stored }: OpenStudy,
+  { study, file, options, stored, claim }: OpenStudy,
   slots: ClusterSlots,
   { reporter, signals }: Session,
 ): Promise<string | undefined> {
-  const isInherited = stored.record.wasDeployed === false;
   const runnerOf: (slot: number) => StudyRuns = slots.perSlot(
     (slot) =>
       new StudyRuns(study, options, slot, {
-        isInherited: isInherited && slot.number === 1,
+        claim,
         record: () => stored.record,
         save: (programs) =>
-          stored.update({ programs, wasDeployed: stored.record.wasDeployed ?? runnerOf(1).wasDeployed }),
+          stored.update({ programs, ...(slot.number === 1 && { wasDeployed: !runnerOf(1).isOwned }) }),
       }),
   );
   let kept: { readonly slot: number; readonly stack: string } | undefined;
@@ -104,12 +106,11 @@ async function runInSlots(
     await runSearch(study, stored.record, { ...dependencies, folder: options.found ?? "found", file });
   else await (study.scenarios ? runScenarios : runStudy)(study, stored.record, dependencies);
 
-  const { wasDeployed } = stored.record;
   const destroys = kept?.slot !== 1 && destroysAtEnd(study, options);
   slots.progress.begin(1, "finished");
-  await allFinished([runnerOf(1).close(destroys, wasDeployed), slots.releaseCopies()]);
-  // If a network of this name exists when the study continues, it is the user's.
-  if ((destroys || kept?.slot === 1) && wasDeployed === false)
+  await allFinished([runnerOf(1).close(destroys), slots.releaseCopies()]);
+  if (isStudyComplete(study, stored.record)) await runnerOf(1).keep();
+  if ((destroys || kept?.slot === 1) && stored.record.wasDeployed === false)
     await writeStudy(stored.folder, { ...stored.record, wasDeployed: undefined });
   return kept?.stack;
 }

@@ -1,14 +1,14 @@
 import { isDeepStrictEqual } from "node:util";
+import pLimit from "p-limit";
 import { studyFolder, writeStudy } from "../../analysis/study/folders.ts";
 import type { StudyRecord } from "../../schema/study/record.ts";
-import { createLimiter } from "../limiter.ts";
 
 /** A study's record and its file. Slots change it at any time, so writes happen one at a time and cover all changes so far. */
 export class StoredStudy {
   readonly folder: string;
   #record: StudyRecord;
   #written: StudyRecord | undefined;
-  readonly #inOrder = createLimiter(1);
+  readonly #inOrder = pLimit(1);
 
   constructor(results: string, record: StudyRecord) {
     this.folder = studyFolder(results, record);

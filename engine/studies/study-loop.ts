@@ -1,5 +1,6 @@
 /** Executes the runs of any kind of study in the slots of a pool. */
 
+import pLimit from "p-limit";
 import { RunFailure } from "../../schema/errors.ts";
 import { type LoadedStudy, needsOwnNetwork } from "../../schema/study/load.ts";
 import {
@@ -9,7 +10,6 @@ import {
   settingsText,
   wasStarved,
 } from "../../schema/study/record.ts";
-import { createLimiter } from "../limiter.ts";
 import { runIdSequence } from "../run/request.ts";
 import { RecordedRuns, type StudyDependencies } from "./recorded-runs.ts";
 import type { PlannedRun, RunSource, StudyState } from "./run-source.ts";
@@ -41,7 +41,7 @@ class StudyLoop {
   readonly #overheadsMs = { deploying: [] as number[], deployed: [] as number[] };
   /** The results that the source has not processed yet. */
   #pendingResults = 0;
-  readonly #inOrder = createLimiter(1);
+  readonly #inOrder = pLimit(1);
   #followsError = false;
   #hasWarnedOfCpu = false;
   #isStopped = false;

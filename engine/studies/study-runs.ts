@@ -13,15 +13,13 @@ import { type LoadedStudy, needsOwnNetwork } from "../../schema/study/load.ts";
 import type { Settings, StudyRecord, StudyRun } from "../../schema/study/record.ts";
 import { systemOf } from "../../schema/systems/index.ts";
 import { ServiceUnreachable } from "../network/cluster/retry.ts";
-import { stackName, withStoredOptions } from "../network/pulumi/find-stack.ts";
+import type { Claim } from "../network/lease.ts";
+import { stackName } from "../network/pulumi/find-stack.ts";
 import { storedSettings } from "../network/pulumi/stack-file.ts";
-import { requirePreflight } from "../run/check/preflight.ts";
+import { resumeRun } from "../run/finish.ts";
 import { unmarkUncollected } from "../run/journal/uncollected.ts";
 import { judgeRun, type RunOutcome } from "../run/judge/judge.ts";
-import { planFor } from "../run/plan/plan.ts";
-import { chooseTarget } from "../run/prepare/target.ts";
 import type { RunRequest } from "../run/request.ts";
-import { resumeRun } from "../run/run.ts";
 import type { RunOptions } from "../session.ts";
 import { destroysAtEnd, isDestroyedAfter, type LifetimeOptions } from "./network-lifetime.ts";
 import { changedProgramsText, type ProgramDigests, programDigests } from "./program-digests.ts";
@@ -31,8 +29,7 @@ import { deploymentKeyOf, type Slot, StackRuns } from "./slots/stack-runs.ts";
 
 /** Connects the commands of one study through its record. */
 export interface StudyHistory {
-  /** True if an earlier command deployed a network for the study, and did not remove it. */
-  readonly isInherited: boolean;
+  readonly claim: Claim;
   record(): Pick<StudyRecord, "runs" | "programs">;
   /** Records the programs, and whether the network was deployed before the study. It is called before each deployment. */
   save(programs: ProgramDigests): Promise<void>;
@@ -45,29 +42,28 @@ export class StudyRuns extends StackRuns implements StudyRunner {
   readonly #lifetime: LifetimeOptions;
 
   constructor(study: LoadedStudy, options: RunOptions & LifetimeOptions, slot: Slot, history: StudyHistory) {
-    super(study.base, { ...options, destroy: destroysAtEnd(study, options) }, slot);
+    const { base, points } = study;
+    const subject = study.break ? "a fault search" : "the scenarios";
+    const refusal = needsOwnNetwork(study) ? alreadyDeployedError(base.experiment.name, subject) : undefined;
+    const later = [...new Map(points.map(({ loaded }) => [deploymentKeyOf(loaded), loaded])).values()];
+    super(base, { ...options, claim: history.claim, destroy: destroysAtEnd(study, options), refusal, later }, slot);
     this.#study = study;
     this.#history = history;
     this.#lifetime = options;
   }
 
-  /** The study owns a network that this command or an earlier one deployed for it. */
-  protected override get ownsData(): boolean {
-    return super.ownsData || this.#history.isInherited;
-  }
-
   async execute({ settings, loaded, run, needsNewNetwork = false }: StudyStep): Promise<StudyRun> {
     const startedMs = performance.now();
     const { runs, programs = {} } = this.#history.record();
-    // A network that exists before the study has deployed a program holds the data of another build.
-    const isReplaced = needsNewNetwork || (this.#history.isInherited && Object.keys(programs).length === 0);
-    const deployed = isReplaced || !this.isDeployed(loaded);
-    if (isReplaced) await this.#replaceNetwork(loaded, run);
+    const deployed = needsNewNetwork || !this.isDeployed(loaded);
+    if (needsNewNetwork) await this.#replaceNetwork(loaded);
+    // A network that the study owns before it has deployed a program holds the data of another build.
+    else if (Object.keys(programs).length === 0) await this.discardNetwork(loaded);
     const request = await this.prepareRun(loaded, run);
     await this.#recordPrograms(loaded);
     const outcome = await this.slot.execute({
       ...request,
-      isDestroyedAfter: (summary) => this.ownsData && isDestroyedAfter(this.#study, this.#lifetime, runs, summary),
+      isDestroyedAfter: (summary) => this.isOwned && isDestroyedAfter(this.#study, this.#lifetime, runs, summary),
     });
     return this.#studyRun(settings, outcome, { tookMs: performance.now() - startedMs, deployed });
   }
@@ -89,14 +85,11 @@ export class StudyRuns extends StackRuns implements StudyRunner {
    *
    * @throws InputError if the network is a blockchain that holds the user's data, which a study never destroys
    */
-  async #replaceNetwork(loaded: LoadedExperiment, run: string): Promise<void> {
-    if (this.wasDeployed === undefined) {
-      await this.prepareRun(loaded, run);
-      if (!this.wasDeployed && !this.#history.isInherited) return;
-    }
-    if (this.ownsData) return await this.destroyNetwork(loaded);
+  async #replaceNetwork(loaded: LoadedExperiment): Promise<void> {
     const { name, network } = loaded.experiment;
-    if (systemOf(network).hasBlocks) throw alreadyDeployedError(name, "the next run needs a new one, so the study");
+    const subject = "the next run needs a new one, so the study";
+    const refusal = systemOf(network).hasBlocks ? alreadyDeployedError(name, subject) : undefined;
+    if (await this.discardNetwork(loaded, this.options.refusal ?? refusal)) return;
     this.slot.session.reporter.warn(
       `the previous run had a violation or an error, which can affect the next run; the network is kept because it was deployed before the study`,
     );
@@ -132,25 +125,6 @@ export class StudyRuns extends StackRuns implements StudyRunner {
       reporter.warn(`${error.message}; the study continues without run ${run}`);
       return undefined;
     }
-  }
-
-  /**
-   * On the first call in the first slot, also runs the preflight checks for every network of the study.
-   *
-   * @throws EnvironmentError if the cluster cannot run one of them. No network has been deployed at that point.
-   */
-  override async prepareRun(loaded: LoadedExperiment, run: string): Promise<RunRequest> {
-    const isFirst = this.slot.number === 1 && this.wasDeployed === undefined;
-    const request = await super.prepareRun(loaded, run);
-    if (!isFirst) return request;
-    const { base, points } = this.#study;
-    if (needsOwnNetwork(this.#study) && !this.ownsData)
-      throw alreadyDeployedError(base.experiment.name, this.#study.break ? "a fault search" : "the scenarios");
-    const chosen = await chooseTarget(await withStoredOptions(base.experiment.name, this.options));
-    const distinct = new Map(points.map((point) => [deploymentKeyOf(point.loaded), point.loaded]));
-    for (const one of distinct.values())
-      await requirePreflight(chosen, request.target.connection, await planFor(chosen, one), request.reporter);
-    return request;
   }
 
   #studyRun(

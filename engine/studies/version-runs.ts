@@ -1,12 +1,14 @@
 /** Runs the versions of a bisection. No version starts on data that another version has written. */
 
+import { randomUUID } from "node:crypto";
 import { violationFindings } from "../../analysis/fault-search/run-findings.ts";
 import { namespaceOf } from "../../components/names.ts";
 import { fileInputError } from "../../schema/errors.ts";
 import { type LoadedExperiment, loadExperiment } from "../../schema/load.ts";
 import type { Summary } from "../../schema/results/summary.ts";
 import { kubeConfigOf, namespaceUid } from "../../targets/kube-client.ts";
-import { stackName, withStoredOptions } from "../network/pulumi/find-stack.ts";
+import { isAbandoned } from "../network/garbage.ts";
+import { withStoredOptions } from "../network/pulumi/find-stack.ts";
 import type { RunOutcome } from "../run/judge/judge.ts";
 import { planFor } from "../run/plan/plan.ts";
 import { findCluster } from "../run/prepare/find-cluster.ts";
@@ -17,7 +19,6 @@ import { programDigests } from "./program-digests.ts";
 import { isInvalidForLackOfCpu, withClusterSlots } from "./slots/cluster-slots.ts";
 import { SlotQueue } from "./slots/slot-queue.ts";
 import { type Slot, StackRuns } from "./slots/stack-runs.ts";
-import { abandonedStacks } from "./slots/temporary-stacks.ts";
 
 export interface VersionOptions extends RunOptions, ParallelOptions {
   readonly destroy?: boolean;
@@ -36,7 +37,10 @@ class SlotVersions extends StackRuns {
   #network: { readonly version: string; readonly isReusable: boolean } | undefined;
 
   constructor(base: LoadedExperiment, options: VersionOptions, slot: Slot) {
-    super(base, { ...options, destroy: options.destroy === true || options.fails === true }, slot);
+    const rule = `the network ${base.experiment.name} was deployed in the meantime, and each version needs a new network.`;
+    const refusal = fileInputError("name", rule, "Run the command again.");
+    const destroy = options.destroy === true || options.fails === true;
+    super(base, { ...options, claim: { id: randomUUID() }, destroy, refusal }, slot);
     this.#base = base;
     this.#options = options;
   }
@@ -44,7 +48,7 @@ class SlotVersions extends StackRuns {
   async run(version: string, run: string): Promise<RunOutcome> {
     const loaded = await loadVersion(this.#base, version);
     if (this.#network !== undefined && !(this.#network.version === version && this.#network.isReusable)) {
-      await this.destroyNetwork(loaded);
+      await this.discardNetwork(loaded);
     }
     const request = await this.prepareRun(loaded, run);
     const isDestroyedAfter = (summary: Summary) =>
@@ -121,12 +125,11 @@ async function withFreeName(
 }
 
 async function isInUse(loaded: LoadedExperiment, options: TargetOptions, session: Session): Promise<boolean> {
-  const stack = stackName(loaded.experiment.name, options);
-  if ((await abandonedStacks(session)).some(({ name }) => name === stack)) return false;
   // Suppress info messages, because the first run prints the target anyway.
-  const { chosen, running } = await findCluster(loaded, options, { ...session.reporter, info: () => {} });
+  const { chosen, name, running } = await findCluster(loaded, options, { ...session.reporter, info: () => {} });
   // A stopped cluster may hold a network too.
   const cluster =
     running ?? (await startClusterAndBuildImages(chosen, await planFor(chosen, loaded), session)).connection;
+  if (await isAbandoned(name, session)) return false;
   return (await namespaceUid(kubeConfigOf(cluster), namespaceOf(loaded.experiment.name))) !== undefined;
 }

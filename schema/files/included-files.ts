@@ -1,6 +1,6 @@
 import { isUtf8 } from "node:buffer";
 import { lstatSync, readFileSync, readlinkSync, statSync } from "node:fs";
-import { dirname, isAbsolute, resolve } from "node:path";
+import { dirname, isAbsolute, normalize, resolve } from "node:path";
 import { type Document, isMap, isPair, isScalar, type Pair, type Scalar, visit } from "yaml";
 import { fileInputError, InputError, messageOf } from "../errors.ts";
 import { builtInSystems } from "../systems/index.ts";
@@ -17,6 +17,11 @@ const maxBundleBytes = 4 * 2 ** 20;
 
 /** The connector modules that have been prepared, by path. Bundling takes up to seconds, and a study loads a file often. */
 export type PreparedConnectors = Map<string, string>;
+
+const writtenPaths = new Map<string, string>();
+
+/** Returns an absolute path of an experiment as it was written, which is the same in every checkout. */
+export const writtenPathOf = (path: string): string => writtenPaths.get(path) ?? resolve(path);
 
 /**
  * Inlines the files that a document includes (`connector: !file redis.ts`), and makes the paths of image sources
@@ -39,6 +44,7 @@ export function includeFiles(
     Pair: (_, pair) => {
       for (const path of localPathsIn(pair, baseSystem)) {
         if (!isScalar(path) || typeof path.value !== "string" || path.value === "" || isAbsolute(path.value)) continue;
+        writtenPaths.set(resolve(dirname(file), path.value), normalize(path.value).replace(/\/$/, ""));
         path.value = resolve(dirname(file), path.value);
         isChanged = true;
       }

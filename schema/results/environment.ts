@@ -38,6 +38,8 @@ export const environmentSchema = z.strictObject({
   deployedAs: z.string().optional(),
   /** The highest number of other networks that the command had during the run; absent if there were none. */
   networksBeside: z.int().optional(),
+  /** The differences between the network and its experiment that the user has allowed; absent if there were none. */
+  drift: z.array(z.string()).optional(),
   versions: z.record(z.string(), z.string()),
   /** Runs of earlier versions may have "orrery", a substitute for Pulumi's official plugin. */
   kubernetesPlugin: z.enum(["official", "orrery"]),

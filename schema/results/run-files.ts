@@ -367,6 +367,8 @@ export const conductorResultSchema = z.strictObject({
   faults: z.array(faultEvidenceSchema),
   /** The evidence for the field of the run specification that has the same name. */
   upgradesBeforeLoad: z.array(faultEvidenceSchema).optional(),
+  /** For a network that started from a file: the pods whose volumes any run has emptied since. */
+  emptiedPods: z.array(z.string()).optional(),
   /** One entry for each pod that replayed the history. */
   replays: z.array(replayEvidenceSchema).optional(),
   /** Present if fault agents could shape the links between members. */

@@ -1,7 +1,8 @@
 /**
- * The conductor's part in saving a network. Both routes need the token of {@link saveTokenName}.
+ * The conductor's part in saving a network. All routes need the token of {@link saveTokenName}.
  *
  * - `POST /v1/save/sample` takes a {@link SampleRequest}, and returns a sample of the network's data.
+ * - `POST /v1/save/check` takes a run specification with `saved` and the waived properties, and returns a {@link SampleCheck}.
  * - `POST /v1/save/lease` lets members stay stopped for another {@link saveLeaseMs}.
  */
 import { z } from "zod";
@@ -10,6 +11,12 @@ import { runSpecSchema } from "../run/spec.ts";
 /** `depth` is the number of blocks on top of a final block. */
 export const sampleRequestSchema = z.object({ spec: runSpecSchema, depth: z.int().min(0) });
 export type SampleRequest = z.output<typeof sampleRequestSchema>;
+
+export const checkRequestSchema = z.object({ spec: runSpecSchema, waive: z.array(z.string()).default([]) });
+
+/** Describes the data of a sample that the members have lost, or that could not be read. */
+export const sampleCheckSchema = z.object({ lost: z.string().optional(), unknown: z.string().optional() });
+export type SampleCheck = z.output<typeof sampleCheckSchema>;
 
 export const savePath = "/v1/save";
 

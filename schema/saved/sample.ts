@@ -38,9 +38,12 @@ export const savedPlanSchema = z.strictObject({
   sample: sampleSchema,
   /** The value of `chain.archive`, if the experiment states it. */
   isArchive: z.boolean().optional(),
-  /** True if an earlier run of the same study may have emptied the volume of any pod. */
+  /** Only in older results: true if an earlier run of the same study may have emptied the volume of any pod. */
   wipesPods: z.boolean().optional(),
   /** For a chain that counts slots by the clock: the time within which it must finalize a block before the load. */
   resumeLimitMs: z.number().positive().optional(),
 });
 export type SavedPlan = z.output<typeof savedPlanSchema>;
+
+/** Each pod whose volume a fault has emptied gets a key with this prefix in the record of the stored data. */
+export const emptiedKeyPrefix = "emptied.";

@@ -1,4 +1,5 @@
 /** Creates and fills the claims of a StatefulSet before it exists. See docs/decisions/0048-saved-networks.md. */
+
 import { Readable } from "node:stream";
 import {
   ApiException,
@@ -11,10 +12,9 @@ import {
 } from "@kubernetes/client-node";
 import { namespaceOf } from "../../components/names.ts";
 import type { DeploymentPlan } from "../../components/plan.ts";
-import { podShell } from "../../schema/run/spec.ts";
 import { layoutOf, savedNetworkOf } from "../../schema/saved/layout.ts";
 import { coreApi, ifFound } from "../../targets/kube-client.ts";
-import { type PodPlace, runScript, waitForPod } from "../../targets/pod-script.ts";
+import { type PodPlace, runInPod, shellScript, waitForPod } from "../../targets/pod-script.ts";
 import { loaderPod, loaderVolumePath } from "./loader-pod.ts";
 import { type TransferOptions, TransferProgress } from "./transfer-progress.ts";
 import { verifySource } from "./verify.ts";
@@ -146,7 +146,7 @@ find . -mindepth 1 -maxdepth 1 ! -name lost+found -exec rm -rf {} +
 tar -x -o --strip-components ${source.folder?.split("/").length ?? 0}
 ${flushScript}`;
   const stdin = Readable.from(progress.count(source.read()), { highWaterMark: 2 });
-  await runScript(transfer, { container: podShell.container, text, stdin, signal });
+  await runInPod(transfer, shellScript(text), { stdin, signal });
   if (!stdin.readableEnded) throw new Error(`${transfer.pod} stopped reading before the end of ${source.name}`);
   const body = [{ op: "remove", path: `/metadata/labels/${incompleteLabel}` }];
   await coreApi(config).patchNamespacedPersistentVolumeClaim({ namespace, name: claim, body });

@@ -3,6 +3,8 @@ import { tmpdir } from "node:os";
 import { delimiter, join, resolve } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { z } from "zod";
+import { namespaceOf } from "../../components/names.ts";
+import { namespaceUid } from "../../targets/kube-client.ts";
 import { type CommandOutcome, execute } from "../support/cli.ts";
 import { cluster } from "../support/cluster.ts";
 import { describeExtended } from "../support/extended.ts";
@@ -66,6 +68,27 @@ describe.skipIf(!cluster.available)("Orrery installed in a user's project", () =
   test("the `npm pack` archive installs in an empty folder and runs an experiment that passes", async () => {
     await install("empty", archive);
     await runFirst("empty", `packed-${process.pid}`);
+  });
+
+  test("the guide's test file runs two networks at once, and leaves no namespace or open handle", async () => {
+    const [, code] = /```ts\n(.*?)```/s.exec(await readFile("docs/guides/from-a-test.md", "utf8")) ?? [];
+    const handleCheck = `const before = process.getActiveResourcesInfo();
+      test("nothing stays open", { timeout: 20_000 }, async ({ expect }) => {
+        await new Promise((resolve) => setTimeout(resolve, 1_000));
+        const now = process.getActiveResourcesInfo();
+        // The one further timer is the timeout of this test.
+        for (const kind of [...before, "Timeout"]) if (now.includes(kind)) now.splice(now.indexOf(kind), 1);
+        expect(now).toEqual([]);
+      });`;
+    await writeFile(join(folder, "empty/store.test.ts"), `${code}\n${handleCheck}`);
+    await install(
+      "empty",
+      archive,
+      `vitest@${JSON.parse(await readFile("package.json", "utf8")).devDependencies.vitest}`,
+    );
+    expect((await mustSucceed("empty", "npx", "vitest", "run", "--no-color")).stdout).toContain("3 passed");
+    for (const name of ["store", "impossible"])
+      expect(await namespaceUid(cluster.config(), namespaceOf(name))).toBeUndefined();
   });
 
   describeExtended("other ways to install and use the package", () => {

@@ -4,7 +4,10 @@ import type { RunSpec } from "../../schema/run/spec.ts";
 import type { RunState } from "./result-store.ts";
 
 /** The observations that are complete only at the end of a run. */
-export type FinalObservations = Pick<ConductorResult, "members" | "network" | "logs" | "replays" | "memory">;
+export type FinalObservations = Pick<
+  ConductorResult,
+  "members" | "network" | "logs" | "replays" | "memory" | "emptiedPods"
+>;
 
 /** Returns the content of conductor.json. */
 export function conductorResultOf(

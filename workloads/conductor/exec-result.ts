@@ -1,5 +1,7 @@
 import type { WebSocket } from "undici";
-import { z } from "zod";
+import type { PodCommand } from "../../schema/run/spec.ts";
+import type { ExecRequest } from "../core/pod-exec.ts";
+import { execInPod } from "../core/pod-exec.ts";
 
 /** The result of running a command in a container. */
 export interface ExecResult {
@@ -21,44 +23,42 @@ export interface ExecOptions {
   readonly signal?: AbortSignal;
 }
 
-/** The exec protocol channel that carries the exit status. The first byte of each message is its channel number. */
-const statusChannel = 3;
-const stdoutChannel = 1;
 const keptErrorLength = 4_096;
-const statusSchema = z.object({ status: z.string(), message: z.string().optional() });
 
-/** Reads the output of an exec session from its WebSocket until the command ends, as `kubectl exec` does. */
-export function readExecResult(
-  socket: WebSocket,
-  { limitMs = 10_000, onOutput = () => undefined, onStdout, signal }: ExecOptions,
+/** Runs a command within a time limit, and reports every failure in the result. */
+export async function execWithResult(
+  command: PodCommand & Pick<ExecRequest, "namespace" | "pod">,
+  connect: (path: string) => Promise<WebSocket>,
+  { limitMs = 10_000, onOutput: onText, onStdout, signal: cancelled }: ExecOptions,
 ): Promise<ExecResult> {
-  return new Promise((resolve) => {
-    let opened = false;
-    let output = "";
-    const end = (failure?: string): void => {
-      clearTimeout(limit);
-      resolve({ output: output.trim(), ...(failure === undefined ? {} : { failure }) });
-      socket.close();
-    };
-    const limit = setTimeout(() => end(`it did not finish within ${limitMs} ms`), limitMs);
-    signal?.addEventListener("abort", () => end("it was cancelled"), { once: true });
-    const brokenOff = onStdout && "the connection closed before the command ended";
-    socket.addEventListener("open", () => {
-      opened = true;
-    });
-    socket.addEventListener("message", ({ data }) => {
-      const bytes = Buffer.from(data as ArrayBuffer);
-      if (onStdout !== undefined && bytes[0] === stdoutChannel) return onStdout(bytes.subarray(1));
-      const text = bytes.subarray(1).toString();
-      if (bytes[0] !== statusChannel) {
-        output = onStdout === undefined ? output + text : (output + text).slice(-keptErrorLength);
-        if (text !== "") onOutput(text);
-        return;
-      }
-      const { status, message } = statusSchema.parse(JSON.parse(text));
-      end(status === "Success" ? undefined : (message ?? status));
-    });
-    socket.addEventListener("error", ({ message }) => end(opened ? brokenOff : `it could not be started: ${message}`));
-    socket.addEventListener("close", () => end(opened ? brokenOff : "it could not be started"));
-  });
+  let output = "";
+  let socket: WebSocket | undefined;
+  const onOutput: ExecRequest["onOutput"] = (channel, bytes) => {
+    if (onStdout !== undefined && channel === "stdout") return onStdout(bytes);
+    output = onStdout === undefined ? output + bytes : (output + bytes).slice(-keptErrorLength);
+    onText?.(bytes.toString());
+  };
+  const limit = AbortSignal.timeout(Math.ceil(limitMs));
+  const signal = AbortSignal.any([limit, cancelled ?? limit]);
+  const end = await execInPod(
+    { ...command, needsAllOutput: onStdout !== undefined, onOutput, signal },
+    async (path) => {
+      socket = await connect(path);
+      return socket;
+    },
+  );
+  socket?.close();
+  const result = (failure?: string) => ({ output: output.trim(), ...(failure !== undefined && { failure }) });
+  switch (end.kind) {
+    case "exited":
+      return result(end.code === 0 ? undefined : `command terminated with exit code ${end.code}`);
+    case "failed":
+      return result(end.reason);
+    case "refused":
+      return result(`it could not be started: ${end.reason}`);
+    case "disconnected":
+      return result(onStdout && "the connection closed before the command ended");
+    case "aborted":
+      return result(limit.aborted ? `it did not finish within ${limitMs} ms` : "it was cancelled");
+  }
 }

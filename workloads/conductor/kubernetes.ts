@@ -2,7 +2,8 @@ import { zoneLabel } from "../../schema/placement/zones.ts";
 import type { PodCommand } from "../../schema/run/spec.ts";
 import { formatCpu } from "../../schema/units.ts";
 import { type ApiResponse, ApiServer, type KubernetesAccess, parseApiResponse } from "./api-server.ts";
-import { type ExecOptions, type ExecResult, readExecResult } from "./exec-result.ts";
+import type { ExecOptions, ExecResult } from "./exec-result.ts";
+import { execWithResult } from "./exec-result.ts";
 import {
   claimSchema,
   configMapSchema,
@@ -226,18 +227,18 @@ export class Kubernetes {
     { container, command }: PodCommand,
     options: ExecOptions = {},
   ): Promise<ExecResult> {
-    const query = new URLSearchParams({ container, stdout: "true", stderr: "true" });
-    for (const word of command) query.append("command", word);
-    const socket = await this.#server.socket(`/api/v1/namespaces/${namespace}/pods/${pod}/exec?${query}`);
-    return await readExecResult(socket, options);
+    return await execWithResult({ namespace, pod, container, command }, (path) => this.#server.socket(path), options);
   }
 
-  /** Returns one value of a ConfigMap, or undefined if the ConfigMap or the key does not exist. */
-  async configMapValue(namespace: string, name: string, key: string): Promise<string | undefined> {
+  /** Returns the values of a ConfigMap, or none if it does not exist. */
+  async configMapValues(namespace: string, name: string): Promise<Readonly<Record<string, string>>> {
     const response = await this.#call("GET", `/api/v1/namespaces/${namespace}/configmaps/${name}`);
-    return response.status === 404
-      ? undefined
-      : configMapSchema.parse(parseApiResponse(response, `ConfigMap ${name}`)).data?.[key];
+    if (response.status === 404) return {};
+    return configMapSchema.parse(parseApiResponse(response, `ConfigMap ${name}`)).data ?? {};
+  }
+
+  async configMapValue(namespace: string, name: string, key: string): Promise<string | undefined> {
+    return (await this.configMapValues(namespace, name))[key];
   }
 
   /** Updates values of a ConfigMap. A null value removes its key. */

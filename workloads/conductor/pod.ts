@@ -173,8 +173,11 @@ export const isGated = ({ spec }: PodObject): boolean =>
   spec.schedulingGates?.some(({ name }) => name === versionKey) === true;
 
 /** Returns the revision of a pod's template, from the label that the conductor, its StatefulSet or its Deployment sets. */
-export const revisionOf = ({ metadata: { labels = {} } }: PodObject): string | null =>
-  labels[versionKey] ?? labels["controller-revision-hash"] ?? labels["pod-template-hash"] ?? null;
+export const revisionOf = ({
+  metadata: { labels = {} },
+}: {
+  metadata: Pick<PodObject["metadata"], "labels">;
+}): string | null => labels[versionKey] ?? labels["controller-revision-hash"] ?? labels["pod-template-hash"] ?? null;
 
 /** The container waiting reasons that need intervention. The kubelet has already retried when it reports them. */
 const permanentWaitingReasons = [

@@ -5,13 +5,13 @@ import { dirname, join } from "node:path";
 import { Readable, Transform } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import type { ReadableStream } from "node:stream/web";
+import pLimit from "p-limit";
 import { z } from "zod";
 import { sha256Of } from "../../schema/files/file-digest.ts";
 import { podRecordSchema } from "../../schema/network/member-pods.ts";
 import { faultEvidenceSchema, type RunSpec } from "../../schema/run/spec.ts";
 import { initialEvidence } from "./faults/execute-fault.ts";
 import { RequestError } from "./request-error.ts";
-import { SerialQueue } from "./serial-queue.ts";
 import { versionStateSchema } from "./upgrades/pod-versions.ts";
 
 const workerStateSchema = z.strictObject({
@@ -77,7 +77,7 @@ const spareShare = 0.25;
  */
 export class RunStore {
   readonly #folder: string;
-  readonly #writes = new SerialQueue();
+  readonly #inOrder = pLimit(1);
   /** The next state write, which has not started yet. */
   #queued: { state: RunState; readonly written: Promise<void> } | undefined;
   #parts = 0;
@@ -132,7 +132,7 @@ export class RunStore {
       this.#queued = undefined;
       return this.#replace(join(this.#folder, "state.json"), text);
     };
-    this.#queued = { state, written: this.#queued?.written ?? this.#writes.run(write) };
+    this.#queued = { state, written: this.#queued?.written ?? this.#inOrder(write) };
     return this.#queued.written;
   }
 

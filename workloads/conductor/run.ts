@@ -11,6 +11,7 @@ import { conductorResultOf, type FinalObservations } from "./conductor-result.ts
 import { RunDiagnostics } from "./diagnostics.ts";
 import { EventWatch } from "./event-watch.ts";
 import { releaseUnstarted } from "./faults/start.ts";
+import { readEmptiedPods } from "./faults/wipe.ts";
 import { findExternalChange, podNoticesOf } from "./interference.ts";
 import { watchMemory } from "./memory-watch.ts";
 import { awaitAgents } from "./network/await-agents.ts";
@@ -349,8 +350,9 @@ export class Run {
 
   async #complete(seen: FinalObservations = {}): Promise<void> {
     await this.#versions.restore();
-    const result = conductorResultOf(this.spec, this.#state, seen, this.#userExceptions());
     try {
+      const emptiedPods = await readEmptiedPods(this.#dependencies.kubernetes, this.spec);
+      const result = conductorResultOf(this.spec, this.#state, { ...seen, emptiedPods }, this.#userExceptions());
       await this.store.saveText("conductor.json", `${JSON.stringify(result, null, 2)}\n`);
       this.#state.complete = true;
       await this.#save();

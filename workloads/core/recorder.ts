@@ -2,6 +2,7 @@ import type { Awaitable, RegisteredChecker } from "../../schema/checkers/definit
 import type { WorkerResult } from "../../schema/results/run-files.ts";
 import type { Progress, RunStatus } from "../../schema/run/conductor-api.ts";
 import type { RunSpec } from "../../schema/run/spec.ts";
+import type { SampleCheck } from "../../schema/saved/api.ts";
 import type { Clock } from "./clock.ts";
 import type { ConnectorModule, OperationContext } from "./connector.ts";
 import type { LedgerConnector } from "./ledger-reader.ts";
@@ -11,6 +12,8 @@ import type { Completed } from "./load.ts";
 export interface RecordingChecker extends RegisteredChecker {
   /** Waits for a condition without which the run could not be judged. An exception ends the run without a verdict. */
   beforeJoin?(worker: JoiningWorker): Promise<void>;
+  /** Checks, in the conductor, that the members still have the sample in `spec.saved` after `orrery save`. */
+  afterSave?(worker: JoiningWorker & Pick<DriverWorker, "connector">): Promise<SampleCheck>;
   /** Starts recording in one worker, before the load. Returns undefined if the run has nothing to record. */
   record?(worker: DriverWorker): Awaitable<BuiltInRecorder | undefined>;
 }

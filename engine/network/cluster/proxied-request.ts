@@ -1,3 +1,4 @@
+import { request as httpRequest } from "node:http";
 import { Agent, request as httpsRequest, type RequestOptions } from "node:https";
 import type { KubeConfig } from "@kubernetes/client-node";
 import { conductorName, conductorPort } from "../../../components/names.ts";
@@ -48,23 +49,32 @@ export const conductorServicePort = (namespace: string): ProxiedPort => ({
 export async function sendProxiedRequest(
   config: KubeConfig,
   { namespace, kind, name, port }: ProxiedPort,
+  request: ProxiedRequest,
+): Promise<ProxiedResponse> {
+  const path = `/api/v1/namespaces/${namespace}/${kind}/${name}:${port}/proxy${request.path}`;
+  return await sendApiRequest(config, `${name} in ${namespace}`, { ...request, path });
+}
+
+/** Sends a request to the API server. In contrast to the generated clients, it neither renames nor drops fields. */
+export async function sendApiRequest(
+  config: KubeConfig,
+  subject: string,
   { method = "GET", path, headers = {}, body, timeoutMs = 30_000, signal }: ProxiedRequest,
 ): Promise<ProxiedResponse> {
   const server = config.getCurrentCluster()?.server;
   if (server === undefined) {
     throw new RunFailure(`context "${config.getCurrentContext()}" has no cluster`);
   }
-  const proxy = `/api/v1/namespaces/${namespace}/${kind}/${name}:${port}/proxy${path}`;
   const options: RequestOptions = { method, headers: { ...headers } };
   await config.applyToHTTPSOptions(options);
   // Polls reuse their connection. Other requests cannot be repeated if the server has just closed an idle connection.
   if (method === "GET" && options.agent?.constructor === Agent) options.agent = pollingAgent;
   return await new Promise((resolve, reject) => {
     const fail = (cause: Error) => {
-      reject(new ServiceUnreachable(`${name} in ${namespace} cannot be reached: ${cause.message}`, { cause }));
+      reject(new ServiceUnreachable(`${subject} cannot be reached: ${cause.message}`, { cause }));
     };
-    const request = httpsRequest(
-      new URL(server.replace(/\/$/, "") + proxy),
+    const request = (server.startsWith("http:") ? httpRequest : httpsRequest)(
+      new URL(server.replace(/\/$/, "") + path),
       { ...options, timeout: timeoutMs, signal },
       (response) => {
         const chunks: Buffer[] = [];

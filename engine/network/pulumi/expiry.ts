@@ -12,12 +12,12 @@ export const expiryAfter = (ttlMs: number): string => `${new Date(Date.now() + t
 export async function renewExpiry(
   api: Pick<CoreV1Api, "patchNamespace">,
   resources: readonly RecordedResource[],
-  ttlMs: number,
+  expires: string,
 ): Promise<void> {
   for (const { type, inputs, outputs, isExternal } of resources) {
     if (type !== "kubernetes:core/v1:Namespace" || isExternal) continue;
     const metadata = Object(inputs.metadata);
-    const annotations = { ...metadata.annotations, [expiryAnnotation]: expiryAfter(ttlMs) };
+    const annotations = { ...metadata.annotations, [expiryAnnotation]: expires };
     const body = { ...inputs, metadata: { ...metadata, annotations } };
     await api.patchNamespace(
       { name: metadata.name, body, fieldManager: String(outputs.__fieldManager), force: true },

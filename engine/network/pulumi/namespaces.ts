@@ -1,4 +1,4 @@
-import { AppsV1Api } from "@kubernetes/client-node";
+import { AppsV1Api, PatchStrategy, setHeaderOptions } from "@kubernetes/client-node";
 import type { TargetConnection } from "../../../components/cluster-target.ts";
 import { RunFailure } from "../../../schema/errors.ts";
 import { upgradedLabels } from "../../../schema/network/member-pods.ts";
@@ -8,16 +8,25 @@ import { clusterAccessIn } from "./deployed-location.ts";
 import { RunLock } from "./run-lock.ts";
 import { namespaceIn, namespacesToDelete } from "./stack-recovery.ts";
 
-/** Looks up a namespace by name, and returns its UID and whether it is being deleted. */
-export async function findNamespace(
-  cluster: TargetConnection,
-  name: string,
-): Promise<{ readonly uid: string | undefined; readonly isTerminating: boolean } | undefined> {
+/** Marks the namespace of a network that belongs to a user. */
+const keptAnnotation = "orrery.dev/kept";
+
+/** Looks up a namespace by name. */
+export async function findNamespace(cluster: TargetConnection, name: string) {
   const config = kubeConfigOf(cluster);
   const fieldSelector = `metadata.name=${name}`;
   const { items } = await withClusterErrors(config, () => coreApi(config).listNamespace({ fieldSelector }));
   const metadata = items[0]?.metadata;
-  return metadata && { uid: metadata.uid, isTerminating: metadata.deletionTimestamp !== undefined };
+  const isKept = metadata?.annotations?.[keptAnnotation] === "true";
+  return metadata && { uid: metadata.uid, isTerminating: metadata.deletionTimestamp !== undefined, isKept };
+}
+
+/** Protects a network from the commands of another checkout or machine, whose stack settings may still claim it. */
+export async function markAsKept(cluster: TargetConnection, name: string): Promise<void> {
+  const config = kubeConfigOf(cluster);
+  const body = { metadata: { annotations: { [keptAnnotation]: "true" } } };
+  const asMergePatch = setHeaderOptions("Content-Type", PatchStrategy.MergePatch);
+  await withClusterErrors(config, () => coreApi(config).patchNamespace({ name, body }, asMergePatch));
 }
 
 /** Returns true if a run has changed any members in the namespace to a version other than the deployed one. */
@@ -32,8 +41,7 @@ export async function hasUpgradedMembers(cluster: TargetConnection, namespace: s
 }
 
 /** @throws RunFailure if another command is executing a run on the stack's network */
-export async function requireNoActiveRun(deployment: unknown): Promise<void> {
-  const access = clusterAccessIn(deployment);
+export async function requireNoActiveRun(deployment: unknown, access = clusterAccessIn(deployment)): Promise<void> {
   const namespace = namespaceIn(deployment);
   if (access === undefined || namespace === undefined) return;
   try {

@@ -1,8 +1,8 @@
 /** Limits the number of pulumi processes of a command that works on many stacks. */
 
 import { availableParallelism } from "node:os";
+import pLimit from "p-limit";
 import { availableMemory } from "../../../toolchain/memory.ts";
-import { createLimiter } from "../../limiter.ts";
 
 /** The memory that is budgeted for an engine with its Kubernetes plugin. */
 const engineBytes = 400 * 2 ** 20;
@@ -13,6 +13,6 @@ export function engineLimit(cores = availableParallelism(), freeBytes = availabl
   return Math.max(1, Math.min(cores + 1, Math.floor(freeBytes / 4 / engineBytes), maxEngines));
 }
 
-export const limitEngines = createLimiter(engineLimit());
+export const limitEngines = pLimit(engineLimit());
 /** Short commands have their own queue, so that they do not wait for another stack's pods. */
-export const limitShortCommands = createLimiter(Math.ceil(engineLimit() / 2));
+export const limitShortCommands = pLimit(Math.ceil(engineLimit() / 2));

@@ -41,5 +41,7 @@ export function pulumiFailureText(error: unknown): string {
   const text = diagnostics >= 0 ? output.slice(diagnostics) : output;
   const outputs = text.search(/^(Outputs|Resources):/m);
   const relevant = (outputs > 0 ? text.slice(0, outputs) : text).trim();
+  if (/Apply failed with \d+ conflict/.test(relevant))
+    return `${relevant}\nThese fields were changed in the cluster. \`orrery up --drift restore\` overwrites them and keeps the data.`;
   return relevant === "" ? messageOf(error) : relevant;
 }

@@ -1,4 +1,6 @@
-import { mkdir, readdir, readFile } from "node:fs/promises";
+import { randomUUID } from "node:crypto";
+import { mkdir, readdir, readFile, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
 import { dirname, join, relative, resolve } from "node:path";
 import { parseDocument } from "yaml";
 import { z } from "zod";
@@ -53,9 +55,12 @@ const settingsSchema = z.object({
   images: pairsSchema,
   /** The options of the cluster target. */
   options: pairsSchema,
-  /** The ID of the run in progress. */
+  /** The run that plain `pulumi up` starts. Earlier versions also stored a command's own run here. */
   run: z.string().optional(),
-  /** Marks a stack that a command must destroy. See engine/studies/slots/temporary-stacks.ts. */
+  /** The run that a command is executing. */
+  activeRun: z.string().optional(),
+  /** These two store the owner of the network. See `Claim` in engine/network/lease.ts. */
+  createdBy: z.string().optional(),
   slotOf: z.string().optional(),
   /** The encrypted root secret. Absent if the stack was deployed from another checkout. */
   rootSecret: z.unknown().optional(),
@@ -87,6 +92,25 @@ export async function configuredStacks(setting: string): Promise<string[]> {
 /** Edits a stack's configuration file directly, because `pulumi config set` takes half a second. */
 export async function configureStack(name: string, config: StackConfig): Promise<void> {
   const text = await readStackFile(name);
+  const changed = withConfig(name, text, config);
+  if (changed === text) return;
+  const file = join(projectFolder, stackFile(name));
+  await mkdir(dirname(file), { recursive: true });
+  await writeAtomically(file, changed);
+}
+
+/** Calls `body` with the path of a temporary, changed copy of a stack's configuration file. */
+export async function withChangedStackFile<Result>(
+  name: string,
+  config: StackConfig,
+  body: (file: string) => Promise<Result>,
+): Promise<Result> {
+  const file = join(tmpdir(), `orrery-${randomUUID()}.yaml`);
+  await writeFile(file, withConfig(name, await readStackFile(name), config), { mode: 0o600, flag: "wx" });
+  return await body(file).finally(() => rm(file));
+}
+
+function withConfig(name: string, text: string, config: StackConfig): string {
   yamlValue(text, stackFile(name)); // This throws if the file is malformed.
   const document = parseDocument(text, { uniqueKeys: false });
   for (const [key, value] of Object.entries(config)) {
@@ -94,11 +118,7 @@ export async function configureStack(name: string, config: StackConfig): Promise
     if (value !== undefined) document.setIn(path, value);
     else if (document.hasIn(path)) document.deleteIn(path);
   }
-  const changed = document.toString({ lineWidth: 0 });
-  if (changed === text || (text === "" && document.contents === null)) return;
-  const file = join(projectFolder, stackFile(name));
-  await mkdir(dirname(file), { recursive: true });
-  await writeAtomically(file, changed);
+  return document.contents === null ? text : document.toString({ lineWidth: 0 });
 }
 
 /**

@@ -1,4 +1,4 @@
-import { RunFailure } from "../../../schema/errors.ts";
+import { messageOf, RunFailure } from "../../../schema/errors.ts";
 import { readHistory, readSecret, readState } from "./file-backend.ts";
 import { historySchema } from "./first-deployment.ts";
 import { type PulumiSettings, runPulumi } from "./pulumi-command.ts";
@@ -8,6 +8,8 @@ import { parseStackFile } from "./stack-file.ts";
 interface State {
   readonly deployment?: unknown;
 }
+
+const missingState: State = {};
 
 /** Reads and writes the state, the history and the root secret of a stack, without the Pulumi engine. */
 export class StackStore {
@@ -20,12 +22,23 @@ export class StackStore {
     this.#settings = settings;
   }
 
-  /** Returns the output of `pulumi stack export`. It is cached until {@link invalidate} is called. */
+  /** Returns the output of `pulumi stack export`, or an empty state. It is cached until {@link invalidate} is called. */
   async read(): Promise<State> {
-    this.#state ??= readState(this.#settings.env, this.#name).then(
-      async (state) => state ?? JSON.parse(await this.pulumi(["stack", "export", "--show-secrets"])),
-    );
+    this.#state ??= readState(this.#settings.env, this.#name).then((state) => state ?? this.#export());
     return await this.#state;
+  }
+
+  async exists(): Promise<boolean> {
+    return (await this.read()) !== missingState;
+  }
+
+  async #export(): Promise<State> {
+    try {
+      return JSON.parse(await this.pulumi(["stack", "export", "--show-secrets"]));
+    } catch (error) {
+      if (/no stack named.*found/.test(messageOf(error))) return missingState;
+      throw error;
+    }
   }
 
   invalidate(): void {

@@ -18,16 +18,18 @@ export async function requireFreeNamespace(
   stack: ExperimentStack,
   cluster: TargetConnection,
   name: string,
+  isLostElsewhere: boolean,
 ): Promise<void> {
   const namespace = namespaceOf(name);
   const { namespace: held = namespace } = await stack.outputs();
-  if (held !== namespace) {
+  if (held !== namespace && !isLostElsewhere) {
     // For example, experiment `kv` in the context `kind` and experiment `kv-context` on the kind target both map to the
     // stack `kv-context-kind`.
     const rule = `its stack would be ${stack.name}, which belongs to another experiment in namespace ${held}.`;
     throw fileInputError("name", rule, "Give the experiment another `name:`.");
   }
-  if (!(await stack.isEmpty()) || (await namespaceUid(kubeConfigOf(cluster), namespace)) === undefined) return;
+  const isNew = isLostElsewhere || (await stack.isEmpty());
+  if (!isNew || (await namespaceUid(kubeConfigOf(cluster), namespace)) === undefined) return;
   const rule = `the cluster has a namespace ${namespace}, which stack ${stack.name} did not create.`;
   const fix =
     "Give the experiment another `name:`. If that namespace belongs to an abandoned network, `orrery gc` lists it.";

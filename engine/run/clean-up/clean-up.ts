@@ -1,20 +1,16 @@
-import type { Session } from "../../session.ts";
+import type { Reporter } from "../../events.ts";
 import type { ReadyStack } from "../request.ts";
 
 /** Destroys a stack after its runs. A stack that was deployed before the command is kept, because it holds the user's data. */
-export async function destroyAfterRuns(
-  { stack, wasDeployed }: Pick<ReadyStack, "stack" | "wasDeployed">,
-  { reporter, signals }: Session,
-): Promise<void> {
-  if (!wasDeployed) {
-    reporter.info(`destroying stack ${stack.name} and its data; the results are kept`);
-    await stack.destroy(signals);
-  }
+export async function destroyAfterRuns({ network, stack, target }: ReadyStack, reporter: Reporter): Promise<void> {
+  if (network.isOwned) reporter.info(`destroying stack ${stack.name} and its data; the results are kept`);
+  const isDestroyed = await network.destroyIfOwned();
+  await network.leaveToUser(target.connection);
   reporter.settle();
   reporter.info(
-    wasDeployed
-      ? `stack ${stack.name} was already deployed and is kept with its data; \`orrery destroy ${stack.name}\` destroys it`
-      : `stack ${stack.name} is destroyed`,
+    isDestroyed
+      ? `stack ${stack.name} is destroyed`
+      : `stack ${stack.name} was already deployed and is kept with its data; \`orrery destroy ${stack.name}\` destroys it`,
   );
 }
 

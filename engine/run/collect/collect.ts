@@ -9,13 +9,20 @@ import type { RunStatus } from "../../../schema/run/conductor-api.ts";
 import { coreApi, kubeConfigOf } from "../../../targets/kube-client.ts";
 import { retryClusterRequest } from "../../network/cluster/retry.ts";
 import { resultsName } from "../../studies/slots/slot-names.ts";
-import { savedProjectCommit } from "../journal/project-commit.ts";
+import type { RunDescription } from "../journal/description.ts";
 import type { ConductorClient } from "../load/conductor-client.ts";
-import { type RunRequest, retryOptions } from "../request.ts";
+import type { RunContext } from "../request.ts";
+import { placeOf, retryOptions } from "../request.ts";
 import { locateConnectorExceptions } from "./connector-locations.ts";
 import { describeEnvironment } from "./environment.ts";
 import { type FileFilter, isMemberOutput, keyRedactor, readKeys } from "./redact.ts";
 import { collectTelemetryFiles, createTelemetryClient } from "./telemetry.ts";
+
+export interface EndedRun {
+  readonly completed: RunStatus;
+  readonly nodes: NodeObservations;
+  readonly description: RunDescription;
+}
 
 export interface CollectedRun {
   readonly folder: string;
@@ -25,26 +32,23 @@ export interface CollectedRun {
 
 /** Downloads the results, metrics and traces of a completed run. */
 export async function collect(
-  request: RunRequest,
+  request: RunContext,
   conductor: ConductorClient,
-  completed: RunStatus,
-  nodes: NodeObservations,
+  { completed, nodes, description }: EndedRun,
 ): Promise<CollectedRun> {
   const { loaded, run, reporter } = request;
-  const kubeconfig = kubeConfigOf(request.target.connection);
-  const namespace = namespaceOf(loaded.experiment.name);
+  const { config: kubeconfig, namespace } = placeOf(request);
   const folder = join(request.results, resultsName(loaded), run);
   const retry = retryOptions(request);
   // Use the workers' finish times rather than the current time, because a run can be collected long after it ended.
   const endMs = Math.max(...completed.workers.map(({ doneAtMs }) => doneAtMs ?? completed.nowMs));
   const window = { fromMs: completed.startAtMs ?? completed.nowMs, toMs: endMs };
   const cluster = await retryClusterRequest(
-    () => describeEnvironment(kubeconfig, namespace, request.target, { ...window, ...nodes }),
+    () => describeEnvironment(kubeconfig, namespace, description.environment, { ...window, ...nodes }),
     retry,
   );
   const environment = {
     ...cluster,
-    commit: await savedProjectCommit(request),
     deployedAs: loaded.slot && loaded.experiment.name,
     networksBeside: request.networksBeside?.() || undefined,
   };
@@ -67,7 +71,7 @@ export async function collect(
 }
 
 /** Returns the filter that keeps Orrery's keys out of the run folder. */
-async function createFileFilter(request: RunRequest): Promise<FileFilter> {
+async function createFileFilter(request: RunContext): Promise<FileFilter> {
   const { experiment, source } = request.loaded;
   const api = coreApi(kubeConfigOf(request.target.connection));
   try {

@@ -6,7 +6,8 @@ import type { Diagnostics } from "../../../schema/results/diagnostics.ts";
 import type { Summary } from "../../../schema/results/summary.ts";
 import { maxDiagnosedMoments } from "../../../schema/run/conductor-api.ts";
 import type { ConductorClient } from "../load/conductor-client.ts";
-import { type RunRequest, retryOptions } from "../request.ts";
+import type { RunContext } from "../request.ts";
+import { retryOptions } from "../request.ts";
 import type { CollectedRun } from "./collect.ts";
 import { captureVolumes } from "./volumes.ts";
 
@@ -18,7 +19,7 @@ const retryForMs = 15_000;
  * causes only a warning.
  */
 export async function collectDiagnostics(
-  request: RunRequest,
+  request: RunContext,
   conductor: ConductorClient,
   { folder, filter }: CollectedRun,
   { summary, completeRun }: Analysis,

@@ -5,8 +5,8 @@ import type { NodeObservations } from "../../../schema/results/node-incidents.ts
 import { coreApi, serverVersion } from "../../../targets/kube-client.ts";
 import { longRunningStatuses } from "../../../workloads/conductor/pod.ts";
 import { nodeFailureBetween } from "../../network/cluster/node-health.ts";
+import type { RunDescription } from "../journal/description.ts";
 import { podsOn } from "../load/node-watch.ts";
-import type { PreparedTarget } from "../prepare/target.ts";
 
 /** The time window of a run and the node failures observed during it. */
 interface ObservedWindow extends NodeObservations {
@@ -20,7 +20,7 @@ interface ObservedWindow extends NodeObservations {
 export async function describeEnvironment(
   config: KubeConfig,
   namespace: string,
-  target: PreparedTarget,
+  atStart: RunDescription["environment"],
   { fromMs, toMs, incidents, problem }: ObservedWindow,
 ): Promise<Environment> {
   const api = coreApi(config);
@@ -44,8 +44,7 @@ export async function describeEnvironment(
   });
   const nodeIncidents = [...incidents, ...unseen];
   return environmentSchema.parse({
-    target: target.connection.name,
-    context: target.connection.context,
+    ...atStart,
     kubernetes,
     nodes: nodes.items.map((node) => ({
       name: node.metadata?.name ?? "",
@@ -59,8 +58,6 @@ export async function describeEnvironment(
     ...(nodeIncidents.length > 0 && { nodeIncidents }),
     ...(problem !== undefined && { nodeWatchProblem: problem }),
     images: [...images.values()].sort((a, b) => a.name.localeCompare(b.name)),
-    versions: target.versions,
     kubernetesPlugin: "official",
-    networkPolicyEnforced: target.networkPolicyEnforced,
   });
 }

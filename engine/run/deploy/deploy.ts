@@ -4,9 +4,13 @@ import type { TargetConnection } from "../../../components/cluster-target.ts";
 import { namespaceOf } from "../../../components/names.ts";
 import type { LoadedExperiment } from "../../../schema/load.ts";
 import { apiErrorText, coreApi, kubeConfigOf } from "../../../targets/kube-client.ts";
-import { runInPod } from "../../network/cluster/pod-command.ts";
-import type { ExperimentStack } from "../../network/pulumi/stack.ts";
+import { runInPod } from "../../../targets/pod-script.ts";
+import type { DriftedObject } from "../../network/drift/find-drift.ts";
+import { describeDrift } from "../../network/drift/find-drift.ts";
+import { restoreObjects, waitForRollouts } from "../../network/drift/restore.ts";
+import type { LeasedStack } from "../../network/lease.ts";
 import type { Session } from "../../session.ts";
+import { placeOf } from "../request.ts";
 import { createDeploymentPoller } from "./deployment-watch.ts";
 import { failedSetupText } from "./failed-setup.ts";
 import { failingProgramText, type ProgramAccess } from "./failing-program.ts";
@@ -20,7 +24,7 @@ const errorsBeforeWarning = 2;
 
 /** Inputs of {@link deploy}. */
 export interface Deployment extends Session {
-  readonly stack: Pick<ExperimentStack, "up">;
+  readonly stack: Pick<LeasedStack, "up" | "drift">;
   readonly connection: TargetConnection;
   readonly loaded: LoadedExperiment;
 }
@@ -30,6 +34,19 @@ export async function deploy(deployment: Deployment): Promise<void> {
   const { stack, connection, loaded } = deployment;
   const never = new AbortController().signal;
   await withStartupWatch(deployment, never, (signals, images) => stack.up(connection, loaded, signals, images));
+}
+
+/** Undoes the changes that were made by hand, and deploys the network. The update covers those that a refresh has absorbed. */
+export async function restoreAndDeploy(deployment: Deployment, drift: readonly DriftedObject[]): Promise<void> {
+  const { stack, connection, loaded, reporter } = deployment;
+  const place = placeOf({ target: { connection }, loaded });
+  for (const line of describeDrift(drift)) reporter.info(`restoring ${line}`);
+  await withStartupWatch(deployment, new AbortController().signal, async (signals, images) => {
+    await restoreObjects(place, drift);
+    await stack.up(connection, loaded, signals, images, { overwrites: true });
+    await restoreObjects(place, await stack.drift(connection)); // A failed update can have hidden further changes.
+    await waitForRollouts(place, AbortSignal.any([signals.command, signals.children]));
+  });
 }
 
 /**
@@ -78,7 +95,7 @@ function clusterOf({ connection, loaded }: Deployment) {
   const namespace = namespaceOf(loaded.experiment.name);
   const access: ProgramAccess = {
     log: (request) => core.readNamespacedPodLog(request),
-    run: (pod, command) => runInPod(config, { namespace, pod }, command),
+    run: (pod, command) => runInPod({ config, namespace, pod }, command),
   };
   return { core, apps, namespace, access };
 }

@@ -3,12 +3,11 @@
 import { isDeepStrictEqual } from "node:util";
 import { ApiException } from "@kubernetes/client-node";
 import { namespaceOf } from "../../../components/names.ts";
-import { runDeadlineSeconds } from "../../../components/workload/run-spec.ts";
 import { messageOf, RunFailure } from "../../../schema/errors.ts";
 import { type RecordedStack, type Replay, replayProgram } from "../../../stacks/replay.ts";
 import type { RecordedResource } from "../../../stacks/state-difference.ts";
 import { apiErrorText, coreApi, ifFound, kubeConfigOf } from "../../../targets/kube-client.ts";
-import { isTransientClusterError } from "../../network/cluster/retry.ts";
+import { isTransientClusterError, retryClusterRequest } from "../../network/cluster/retry.ts";
 import {
   createRunObjects,
   type RunPlace,
@@ -16,16 +15,21 @@ import {
   waitForEarlierDrivers,
   waitForJob,
 } from "../../network/cluster/run-objects.ts";
-import { renewExpiry } from "../../network/pulumi/expiry.ts";
+import { describeDrift, requireAllowedDrift } from "../../network/drift/find-drift.ts";
+import type { LeasedStack } from "../../network/lease.ts";
+import { expiryAfter, renewExpiry } from "../../network/pulumi/expiry.ts";
 import { RunLock } from "../../network/pulumi/run-lock.ts";
-import type { ExperimentStack } from "../../network/pulumi/stack.ts";
-import type { InterruptSignals } from "../../session.ts";
+import type { DriftPolicy, InterruptSignals } from "../../session.ts";
+import type { RunDescription } from "../journal/description.ts";
+import { storeDescription } from "../journal/description.ts";
 import { type Deployment, withStartupWatch } from "./deploy.ts";
 import { imagesIn } from "./refused-image.ts";
 
 interface RunInputs extends Deployment {
-  readonly stack: Pick<ExperimentStack, "up" | "isSettled" | "recorded">;
+  readonly stack: Pick<LeasedStack, "configure" | "drift" | "up" | "isSettled" | "recorded">;
   readonly run: string;
+  readonly description: RunDescription;
+  readonly drift?: DriftPolicy | undefined;
 }
 
 export class RunDeployment {
@@ -33,11 +37,19 @@ export class RunDeployment {
   readonly #place: RunPlace;
   readonly #lock: RunLock;
   readonly #closed = new AbortController();
+  #differences: string[] = [];
 
   constructor(inputs: RunInputs) {
     this.#inputs = inputs;
     this.#place = { config: kubeConfigOf(inputs.connection), namespace: namespaceOf(inputs.loaded.experiment.name) };
     this.#lock = new RunLock(coreApi(this.#place.config), this.#place.namespace);
+  }
+
+  /** The description of the run. It is complete once the drivers exist. */
+  get description(): RunDescription {
+    const { description } = this.#inputs;
+    if (this.#differences.length === 0) return description;
+    return { ...description, environment: { ...description.environment, drift: this.#differences } };
   }
 
   /**
@@ -94,7 +106,11 @@ export class RunDeployment {
       reporter.info(`updating the network, because its resource ${replay.difference} has changed`);
       return undefined;
     }
-    if (ttl !== undefined) await renewExpiry(coreApi(this.#place.config), recorded.resources, ttl);
+    if (ttl !== undefined) {
+      const expires = expiryAfter(ttl);
+      await stack.configure({ expires }); // Plain `pulumi up` would otherwise restore the earlier time.
+      await renewExpiry(coreApi(this.#place.config), recorded.resources, expires);
+    }
     return replay;
   }
 
@@ -120,9 +136,13 @@ export class RunDeployment {
   }
 
   async #startDrivers(replay: Replay, signal: AbortSignal): Promise<string> {
-    const { loaded, run } = this.#inputs;
-    await this.#lock.acquire(run, 1000 * runDeadlineSeconds(loaded.experiment));
-    await removeRunObjects(this.#place);
+    const { stack, connection, loaded, run, drift, reporter } = this.#inputs;
+    this.#differences = describeDrift(
+      await retryClusterRequest(() => stack.drift(connection), { signal, warn: reporter.warn }),
+    );
+    requireAllowedDrift(loaded.experiment.name, this.#differences, drift);
+    await this.#lock.acquire(run, 1000 * this.description.deadlineSeconds);
+    await Promise.all([removeRunObjects(this.#place), storeDescription(this.#place, run, this.description)]);
     signal.throwIfAborted();
     const objects = replay.run.map(({ inputs }) => inputs);
     return await createRunObjects(this.#place, objects);

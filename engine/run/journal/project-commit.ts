@@ -1,42 +1,28 @@
-/** Records the project's Git commit when a run starts, because the working tree may change before the run is collected. */
+/** Reads the project's Git commit when a run starts, because the working tree may change before the run is collected. */
 
-import { readFile, realpath } from "node:fs/promises";
+import { realpath } from "node:fs/promises";
 import { dirname, join, resolve, sep } from "node:path";
-import { uncollectedSuffix } from "../../../analysis/results/run-folders.ts";
-import { writeAtomically } from "../../../analysis/write-atomically.ts";
 import { messageOf } from "../../../schema/errors.ts";
-import type { LoadedExperiment } from "../../../schema/load.ts";
-import { type ProjectCommit, projectCommitSchema } from "../../../schema/results/environment.ts";
+import type { ProjectCommit } from "../../../schema/results/environment.ts";
 import { exec, run } from "../../../toolchain/exec.ts";
 import { ifMissing } from "../../../toolchain/files.ts";
 import { isInstalled } from "../../../toolchain/source-root.ts";
 import type { Reporter } from "../../events.ts";
 import { projectFolder } from "../../network/pulumi/project.ts";
-import { resultsName } from "../../studies/slots/slot-names.ts";
+import type { RunRequest } from "../request.ts";
 
-interface StartedRun {
-  readonly results: string;
-  readonly loaded: LoadedExperiment;
-  readonly run: string;
-}
-
-const commitPath = ({ results, loaded, run }: StartedRun): string =>
-  join(results, resultsName(loaded), `${run}${uncollectedSuffix}`, "commit.json");
-
-/** Saves the commit of the repository that contains the experiment file. The run does not depend on it. */
-export async function saveProjectCommit(started: StartedRun, reporter: Pick<Reporter, "warn">): Promise<void> {
+/** Returns the commit of the repository that contains the experiment file. The run does not depend on it. */
+export async function projectCommit(
+  { results, loaded }: Pick<RunRequest, "results" | "loaded">,
+  reporter: Pick<Reporter, "warn">,
+): Promise<ProjectCommit | undefined> {
   try {
-    const outputs = [await realpath(started.results), ...(isInstalled ? [join(projectFolder, "stacks")] : [])];
-    const commit = await readCommit(dirname(resolve(started.loaded.files[0] ?? "")), outputs);
-    if (commit !== undefined) await writeAtomically(commitPath(started), JSON.stringify(commit));
+    const outputs = [await realpath(results), ...(isInstalled ? [join(projectFolder, "stacks")] : [])];
+    return await readCommit(dirname(resolve(loaded.files[0] ?? "")), outputs);
   } catch (error) {
     reporter.warn(`the results will not name the project's commit: ${messageOf(error)}`);
+    return undefined;
   }
-}
-
-export async function savedProjectCommit(started: StartedRun): Promise<ProjectCommit | undefined> {
-  const text = await ifMissing(readFile(commitPath(started), "utf8"), undefined);
-  return text === undefined ? undefined : projectCommitSchema.parse(JSON.parse(text));
 }
 
 /**

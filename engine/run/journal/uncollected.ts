@@ -1,19 +1,16 @@
 import { existsSync } from "node:fs";
 import { mkdir, readFile, rm, rmdir } from "node:fs/promises";
-import { dirname, join, relative } from "node:path";
-import { uncollectedRuns, uncollectedSuffix } from "../../../analysis/results/run-folders.ts";
+import { dirname, join } from "node:path";
+import { uncollectedSuffix } from "../../../analysis/results/run-folders.ts";
 import { writeAtomically } from "../../../analysis/write-atomically.ts";
-import { fileInputError } from "../../../schema/errors.ts";
 import { type LoadedExperiment, loadExperiment } from "../../../schema/load.ts";
+import { projectCommitSchema } from "../../../schema/results/environment.ts";
 import { fileError } from "../../../toolchain/file-errors.ts";
 import { ifMissing } from "../../../toolchain/files.ts";
 import { inSlot, resultsName } from "../../studies/slots/slot-names.ts";
 
-/**
- * Returns the path of the saved experiment of a run in progress. `orrery collect` needs only this file and the
- * conductor.
- */
-const markerPath = (results: string, experiment: string, run: string): string =>
+/** Returns the path of the saved experiment of a run in progress. */
+export const markerPath = (results: string, experiment: string, run: string): string =>
   join(results, experiment, `${run}${uncollectedSuffix}`, "experiment.yaml");
 
 /** Returns the path of the file with the number of the run's slot. The first slot has none. */
@@ -46,29 +43,19 @@ export async function unmarkUncollected(
   await rmdir(join(results, resultsName(loaded))).catch(() => undefined);
 }
 
-/**
- * Finds a run that was started but not collected.
- *
- * @param argument `<experiment>/<run-id>`, or `<experiment>` for the newest such run
- * @throws InputError if there is no such run
- */
-export async function findUncollected(
+/** Returns the experiment of a run that was started on this machine and not collected, if there is one. */
+export async function markedExperiment(
   results: string,
-  argument: string,
-): Promise<{ readonly loaded: LoadedExperiment; readonly run: string }> {
-  const [experiment = "", id] = argument.replace(/\/$/, "").split("/").slice(-2);
-  const runs = await uncollectedRuns(results, experiment);
-  const run = runs.findLast((one) => id === undefined || one === id);
-  if (run === undefined) {
-    const others = runs.length === 0 ? "" : ` There are ${runs.join(", ")}.`;
-    const fix = `\`orrery results\` lists the collected runs.${others}`;
-    throw fileInputError(argument, `there is no such uncollected run in ${results}.`, fix);
-  }
-  const marker = markerPath(results, experiment, run);
-  if (!existsSync(marker)) {
-    const fix = `Restore the experiment file as it was when the run started: cp <file> ${relative(process.cwd(), marker)}`;
-    throw fileInputError(marker, "the experiment of this run is missing.", fix);
-  }
-  const slot = Number(await ifMissing(readFile(slotPath(marker), "utf8"), 1));
-  return { loaded: inSlot(await loadExperiment(marker), slot), run };
+  name: string,
+  run: string,
+): Promise<LoadedExperiment | undefined> {
+  const marker = markerPath(results, name, run);
+  if (!existsSync(marker)) return undefined;
+  return inSlot(await loadExperiment(marker), Number(await ifMissing(readFile(slotPath(marker), "utf8"), 1)));
+}
+
+/** Returns the commit that earlier versions stored next to the marker. */
+export async function markedCommit(results: string, loaded: LoadedExperiment, run: string) {
+  const file = join(dirname(markerPath(results, resultsName(loaded), run)), "commit.json");
+  return existsSync(file) ? projectCommitSchema.parse(JSON.parse(await readFile(file, "utf8"))) : undefined;
 }

@@ -9,7 +9,7 @@ import { uncollectedSuffix } from "../../../analysis/results/run-folders.ts";
 import { writeAtomically } from "../../../analysis/write-atomically.ts";
 import type { TargetConnection } from "../../../components/cluster-target.ts";
 import { conductorKey } from "../../../components/kubernetes/identity.ts";
-import { namespaceOf } from "../../../components/names.ts";
+import { conductorName, namespaceOf } from "../../../components/names.ts";
 import { runToken } from "../../../schema/derived-keys.ts";
 import { RunFailure } from "../../../schema/errors.ts";
 import {
@@ -20,7 +20,7 @@ import {
   runTokenHeader,
 } from "../../../schema/run/conductor-api.ts";
 import { type RunSpec, runSpecSchema } from "../../../schema/run/spec.ts";
-import { kubeConfigOf } from "../../../targets/kube-client.ts";
+import { coreApi, ifFound, kubeConfigOf } from "../../../targets/kube-client.ts";
 import {
   conductorServicePort,
   type ProxiedPort,
@@ -28,6 +28,7 @@ import {
   sendProxiedRequest,
 } from "../../network/cluster/proxied-request.ts";
 import { type ClusterRetryOptions, retryClusterRequest, ServiceUnreachable } from "../../network/cluster/retry.ts";
+import type { RunPlace } from "../../network/cluster/run-objects.ts";
 import type { FileFilter } from "../collect/redact.ts";
 
 /** Returns a client for a run's conductor, authenticated with a token derived from the stack's root secret. */
@@ -44,7 +45,19 @@ export function createConductorClient(
   });
 }
 
-/** The CLI's client for the conductor's HTTP API. */
+/** Returns a client with the key that the conductor itself uses, or undefined if the namespace has no conductor. */
+export async function findConductor(
+  { config, namespace }: RunPlace,
+  run: string,
+): Promise<ConductorClient | undefined> {
+  const key = (await ifFound(coreApi(config).readNamespacedSecret({ namespace, name: conductorName })))?.data?.[
+    "run-key"
+  ];
+  if (key === undefined) return undefined;
+  return new ConductorClient(config, conductorServicePort(namespace), { id: run, token: runToken(atob(key), run) });
+}
+
+/** The engine's client for the conductor's HTTP API. */
 export class ConductorClient {
   readonly #run: string;
   /** The checksums of the downloaded files, by path. */

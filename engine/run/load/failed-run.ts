@@ -2,7 +2,6 @@ import { setTimeout as delay } from "node:timers/promises";
 import { messageOf, RunFailure } from "../../../schema/errors.ts";
 import type { RunStatus } from "../../../schema/run/conductor-api.ts";
 import type { Reporter } from "../../events.ts";
-import type { ExperimentStack } from "../../network/pulumi/stack.ts";
 import type { Session } from "../../session.ts";
 import type { ConductorClient } from "./conductor-client.ts";
 
@@ -11,7 +10,6 @@ const stopTimeoutMs = 90_000;
 
 interface FailedRun {
   readonly run: string;
-  readonly stack: Pick<ExperimentStack, "configure">;
   readonly reporter: Pick<Reporter, "warn">;
   readonly signals: Pick<Session["signals"], "command">;
 }
@@ -24,14 +22,13 @@ interface FailedRun {
  */
 export async function stopFailedRun(
   error: unknown,
-  { run, stack, signals, reporter }: FailedRun,
+  { run, signals, reporter }: FailedRun,
   conductor: Pick<ConductorClient, "status" | "stop">,
 ): Promise<RunStatus> {
   // If the conductor is unreachable, the original error is used.
   const fetchStatus = () => conductor.status().catch(() => undefined);
   const problem = (await fetchStatus())?.problem;
   await conductor.stop().catch(() => undefined); // Without a conductor, there are no faults to stop.
-  await stack.configure({ run: undefined }).catch(() => undefined); // the next `pulumi up` must not repeat the run
   const explained = problem === undefined ? error : new RunFailure(`run ${run}: ${problem}`, { cause: error });
   if (signals.command.aborted || problem !== undefined) throw explained;
 

@@ -8,6 +8,7 @@ import { coreApi, kubeConfigOf } from "../../../targets/kube-client.ts";
 import { retryClusterRequest } from "../../network/cluster/retry.ts";
 import { journaledConductor, type RunJournal } from "../journal/journal.ts";
 import { unmarkUncollected } from "../journal/uncollected.ts";
+import type { RunContext } from "../request.ts";
 import { type RunRequest, retryOptions, warnWhereResultsAre } from "../request.ts";
 import { type ConductorClient, createConductorClient } from "./conductor-client.ts";
 import { driverError } from "./driver-error.ts";
@@ -33,7 +34,7 @@ interface ActiveRun {
  *
  * @returns the final status, any node failures, and the error if the run failed but has results to judge
  */
-export async function superviseLoad(request: RunRequest, { conductor, journal, deployed, loadStarted }: ActiveRun) {
+export async function superviseLoad(request: RunContext, { conductor, journal, deployed, loadStarted }: ActiveRun) {
   const { reporter, signals } = request;
   const finished = new AbortController();
   // Without a conductor, there are no faults to stop.
@@ -83,7 +84,7 @@ export async function superviseLoad(request: RunRequest, { conductor, journal, d
  */
 async function handleFailedRun(
   error: unknown,
-  request: RunRequest,
+  request: RunContext,
   conductor: ConductorClient,
   hasStarted: boolean,
 ): Promise<RunStatus> {
@@ -100,8 +101,12 @@ async function handleFailedRun(
 }
 
 /** Waits for the run to end and returns its final status. */
-export async function waitForCompletion(request: RunRequest, conductor: ConductorClient): Promise<RunStatus> {
-  const deadline = Date.now() + runDeadlineSeconds(request.loaded.experiment) * 1000;
+export async function waitForCompletion(
+  request: RunContext,
+  conductor: ConductorClient,
+  deadlineSeconds = runDeadlineSeconds(request.loaded.experiment),
+): Promise<RunStatus> {
+  const deadline = Date.now() + deadlineSeconds * 1000;
   while (Date.now() < deadline) {
     request.signals.command.throwIfAborted();
     const status = await retryClusterRequest(() => conductor.status(), retryOptions(request));
@@ -113,5 +118,7 @@ export async function waitForCompletion(request: RunRequest, conductor: Conducto
     }
     await delay(250);
   }
-  throw new RunFailure(`run ${request.run} timed out; see \`orrery pods ${conductorName} -e ${request.stack.name}\``);
+  throw new RunFailure(
+    `run ${request.run} timed out; see \`orrery pods ${conductorName} -e ${request.loaded.experiment.name}\``,
+  );
 }

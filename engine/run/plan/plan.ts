@@ -21,7 +21,7 @@ export const planFor = async (
 /**
  * Plans a deployment to a running cluster and determines its effect on stored data. Changes nothing.
  *
- * @param discard Allows data loss
+ * @param discard Allows data loss. A function is called only if the data would change.
  * @returns the plan, and whether any existing data is kept or discarded
  * @throws InputError if data would be lost and `discard` is false
  */
@@ -29,7 +29,7 @@ export async function planOnCluster(
   chosen: ChosenTarget,
   connection: TargetConnection,
   loaded: LoadedExperiment,
-  discard = false,
+  discard: boolean | (() => Promise<boolean>) = false,
 ) {
   const place = { config: kubeConfigOf(connection), namespace: namespaceOf(loaded.experiment.name) };
   const deployed = await readDeployedObjects(place);
@@ -37,7 +37,8 @@ export async function planOnCluster(
   const changes = await dataChangesOnCluster(place, plan.known, withDeployedClaimNames(deployed, plan.wanted));
   const at = loaded.files[0] ?? "";
   const override = changes.some(({ field }) => isOriginField(field)) ? "--fresh" : "--discard-data";
-  const losesData = refuseDataLoss(changes, { override, isAllowed: discard, at });
+  const isAllowed = typeof discard === "boolean" ? discard : changes.length > 0 && (await discard());
+  const losesData = refuseDataLoss(changes, { override, isAllowed, at });
   const outcome = Object.keys(plan.known).length === 0 ? "none" : losesData ? "discarded" : "kept";
   return { plan, data: { outcome, changes } } as const;
 }

@@ -4,7 +4,13 @@ import { allFinished } from "../../../analysis/all-finished.ts";
 import { lackedCpu } from "../../../analysis/checks/cpu-starvation.ts";
 import { isFailingProperty } from "../../../analysis/verdict.ts";
 import { messageOf } from "../../../schema/errors.ts";
-import { openStack, stackName } from "../../network/pulumi/find-stack.ts";
+import { hasInitialData } from "../../../schema/saved/layout.ts";
+import type { NetworkLease } from "../../network/lease.ts";
+import { acquireNetwork } from "../../network/lease.ts";
+import type { StackLocks } from "../../network/locks.ts";
+import { withStackLocks } from "../../network/locks.ts";
+import { stackName } from "../../network/pulumi/find-stack.ts";
+import { configuredStacks, storedSettings } from "../../network/pulumi/stack-file.ts";
 import type { RunOutcome } from "../../run/judge/judge.ts";
 import type { RunRequest } from "../../run/request.ts";
 import { executeRun } from "../../run/run.ts";
@@ -14,7 +20,6 @@ import { SlotPool } from "./slot-pool.ts";
 import { SlotProgress } from "./slot-progress.ts";
 import { runAndResize, type SlotRequest } from "./slot-sizing.ts";
 import type { Slot } from "./stack-runs.ts";
-import { destroyTemporaryStack, temporaryStacks, withSlotLocks } from "./temporary-stacks.ts";
 
 /** A repetition must not hide a violation, so a run that found one always counts. */
 export const isInvalidForLackOfCpu = ({ summary, analysis }: RunOutcome): boolean =>
@@ -24,13 +29,15 @@ export class ClusterSlots {
   readonly pool: SlotPool;
   readonly progress: SlotProgress;
   readonly #request: SlotRequest;
+  readonly #locks: StackLocks;
   readonly #session: Session;
   readonly #slots = new Map<number, Slot>();
   #isSized: boolean;
 
-  constructor(request: SlotRequest, session: Session) {
+  constructor(request: SlotRequest, locks: StackLocks, session: Session) {
     const { reporter, signals } = session;
     this.#request = request;
+    this.#locks = locks;
     this.#session = session;
     this.#isSized = request.parallel === 1;
     this.progress = new SlotProgress(reporter);
@@ -38,6 +45,7 @@ export class ClusterSlots {
       reporter,
       release: (slot) => this.#release(slot),
       followsCpu: request.parallel === "auto",
+      mayDependOnName: request.experiments.some(({ experiment }) => hasInitialData(experiment.network)),
       signal: signals.command,
     });
   }
@@ -66,6 +74,7 @@ export class ClusterSlots {
     const slot = this.#slots.get(number) ?? {
       number,
       session: { ...this.#session, reporter: this.progress.reporterOf(number) },
+      locks: this.#locks,
       networksBeside: () => this.pool.networksBeside(number),
       execute: (request) => this.#execute(number, request),
     };
@@ -104,12 +113,17 @@ export class ClusterSlots {
   async removeLeftovers(keptSlots: readonly number[] = []): Promise<void> {
     const own = this.stacksOf(1);
     const kept = keptSlots.flatMap((slot) => this.stacksOf(slot));
-    const left = (await temporaryStacks(this.#session, own)).filter(({ name }) => !kept.includes(name));
+    const left: NetworkLease[] = [];
+    for (const name of await configuredStacks("slotOf")) {
+      if (kept.includes(name) || !own.includes((await storedSettings(name)).slotOf ?? "")) continue;
+      const network = await acquireNetwork(name, this.#locks, this.#session);
+      if (await network.isTemporary()) left.push(network);
+    }
     if (left.length === 0) return;
     this.#session.reporter.info(
-      `destroying what an earlier command left behind: ${left.map(({ name }) => name).join(", ")}`,
+      `destroying what an earlier command left behind: ${left.map(({ stack }) => stack.name).join(", ")}`,
     );
-    await allFinished(left.map((stack) => destroyTemporaryStack(stack, this.#session)));
+    await allFinished(left.map((network) => network.destroyIfTemporary()));
   }
 
   /** Destroys the networks of all slots but the first, which its user may want to keep. */
@@ -119,15 +133,18 @@ export class ClusterSlots {
     await allFinished(copies.map((slot) => this.#release(slot)));
     // Each new stack became the one that plain `pulumi` commands use.
     const [own] = this.stacksOf(1);
-    if (copies.length > 0 && own !== undefined) await (await openStack(own, this.#session))?.select();
+    if (copies.length === 0 || own === undefined) return;
+    const { stack } = await acquireNetwork(own, this.#locks, this.#session);
+    if (await stack.load()) await stack.select();
   }
 
   async #release(slot: number): Promise<void> {
     const { session } = this.slot(slot);
-    const own = this.stacksOf(1);
     this.progress.begin(slot, "destroying its network");
-    for (const [index, name] of this.stacksOf(slot).entries())
-      await destroyTemporaryStack({ name, slotOf: own[index] ?? "" }, session);
+    for (const name of this.stacksOf(slot)) {
+      if ((await storedSettings(name)).slotOf === undefined) continue; // The stack is the user's, or was never created.
+      await (await acquireNetwork(name, this.#locks, session)).destroyIfTemporary();
+    }
     this.#slots.delete(slot);
     this.progress.remove(slot);
   }
@@ -143,10 +160,11 @@ export async function withClusterSlots<Result>(
   session: Session,
   body: (slots: ClusterSlots) => Promise<Result>,
 ): Promise<Result> {
-  const slots = new ClusterSlots(request, session);
   const { reporter, signals } = session;
   const advice = "the same command or `orrery gc` removes the networks that are left";
-  return await withSlotLocks(slots.stacksOf(1), async () => {
+  return await withStackLocks(async (locks) => {
+    const slots = new ClusterSlots(request, locks, session);
+    for (const stack of slots.stacksOf(1)) await locks.take(stack, { isStudy: true });
     try {
       return await body(slots);
     } finally {

@@ -16,6 +16,8 @@ export interface SlotPoolOptions {
   readonly release?: (slot: number) => Promise<void>;
   /** True if runs that are invalid for lack of CPU lower the limit. */
   readonly followsCpu?: boolean;
+  /** True if the networks start from existing data, in which a program may have stored its host name. */
+  readonly mayDependOnName?: boolean;
   readonly signal?: AbortSignal;
 }
 
@@ -146,7 +148,13 @@ export class SlotPool {
    * @returns true if the run must be repeated with fewer slots
    */
   discountsError(slot: number, error: unknown): boolean {
-    if (this.#options.signal?.aborted || error instanceof StartupFailure) return false;
+    if (this.#options.signal?.aborted) return false;
+    if (error instanceof StartupFailure) {
+      if (slot === 1 || this.#options.mayDependOnName !== true) return false;
+      this.resize(1);
+      this.#options.reporter.warn(`using 1 slot, because the data does not start under another name: ${error.message}`);
+      return true;
+    }
     const isRefused = slot > 1 && (error instanceof EnvironmentError || error instanceof InputError);
     return (isRefused || error instanceof RunFailure) && this.#halve(slot, messageOf(error));
   }

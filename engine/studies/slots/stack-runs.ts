@@ -8,16 +8,19 @@ import {
   holdsMembers,
 } from "../../../components/workload/run-spec.ts";
 import { versionsOf } from "../../../schema/actions/upgrades.ts";
+import type { InputError } from "../../../schema/errors.ts";
 import { fileInputError } from "../../../schema/errors.ts";
 import type { LoadedExperiment } from "../../../schema/load.ts";
-import { openStack, stackName, withStoredOptions } from "../../network/pulumi/find-stack.ts";
-import { configureStack, storedSettings } from "../../network/pulumi/stack-file.ts";
+import type { Claim } from "../../network/lease.ts";
+import type { StackLocks } from "../../network/locks.ts";
+import { stackName, withStoredOptions } from "../../network/pulumi/find-stack.ts";
 import { destroyAfterRuns } from "../../run/clean-up/clean-up.ts";
 import type { RunOutcome } from "../../run/judge/judge.ts";
 import { programConfig } from "../../run/prepare/stack.ts";
 import { targetName } from "../../run/prepare/target.ts";
 import type { ReadyStack, RunRequest } from "../../run/request.ts";
-import { setUp } from "../../run/run.ts";
+import type { SetUpOptions } from "../../run/set-up.ts";
+import { setUp } from "../../run/set-up.ts";
 import type { RunOptions, Session } from "../../session.ts";
 import { inSlot, slotName } from "./slot-names.ts";
 
@@ -41,13 +44,15 @@ export interface Slot {
   readonly number: number;
   /** The command's session, with a reporter that writes to the slot's progress line. */
   readonly session: Session;
+  readonly locks: StackLocks;
   readonly networksBeside: () => number;
   execute(request: RunRequest): Promise<RunOutcome>;
 }
 
-export interface StackOptions extends RunOptions {
+export interface StackOptions extends RunOptions, Pick<SetUpOptions, "refusal" | "later"> {
+  readonly claim: Claim;
   /** True if the command destroys a network that it deploys in the first slot. It always does so in the others. */
-  readonly destroy?: boolean;
+  readonly destroy: boolean;
 }
 
 /** Manages the stack of a slot that executes many runs. The network is redeployed only if a run needs a different one. */
@@ -65,9 +70,9 @@ export class StackRuns {
     this.slot = slot;
   }
 
-  /** True if a network that was not temporary existed before the first run. Undefined until that run is prepared. */
-  get wasDeployed(): boolean | undefined {
-    return this.#opened?.wasDeployed;
+  /** True if a run has been prepared, and its network is not the user's. */
+  get isOwned(): boolean {
+    return this.#opened?.network.isOwned === true;
   }
 
   /** Returns true if the experiment can reuse the network of the previous run. */
@@ -75,18 +80,19 @@ export class StackRuns {
     return this.#deployment === deploymentKeyOf(loaded);
   }
 
-  /** True if the network's data may be destroyed when a run needs a network that is incompatible with it. */
-  protected get ownsData(): boolean {
-    return this.wasDeployed === false;
-  }
-
-  /** Destroys the network and its data, so that the next run deploys a new network. */
-  protected async destroyNetwork(loaded: LoadedExperiment): Promise<void> {
-    const { signals } = this.slot.session;
-    signals.command.throwIfAborted();
-    const { stack } = this.#opened ?? (await this.#setUp(loaded));
-    await stack.destroy(signals);
-    this.#deployment = undefined;
+  /**
+   * Destroys the slot's network and its data, so that the next run deploys a new one.
+   *
+   * @param refusal The error to throw if the network is the user's. Without it, the result is false in that case.
+   */
+  async discardNetwork(loaded: LoadedExperiment, refusal = this.options.refusal): Promise<boolean> {
+    this.slot.session.signals.command.throwIfAborted();
+    const { network, stack } = this.#opened ?? (await this.#setUp(loaded, refusal));
+    if (await stack.isEmpty()) return true;
+    const isDestroyed = await network.destroyIfOwned();
+    if (isDestroyed) this.#deployment = undefined;
+    else if (refusal !== undefined) throw refusal;
+    return isDestroyed;
   }
 
   /** Prepares the stack for a run of an experiment and returns the run's inputs. */
@@ -96,53 +102,44 @@ export class StackRuns {
     const loaded = inSlot(written, number);
     const reused = this.isDeployed(written) ? this.#opened : undefined;
     await reused?.stack.configure(await programConfig(loaded));
-    const { stack, target } = reused ?? (await this.#setUp(written));
-    return { loaded, stack, target, run, results: resolve(this.options.results), networksBeside, ...session };
+    const { stack, target } = reused ?? (await this.#setUp(written, this.options.refusal));
+    const { results, drift } = this.options;
+    return { loaded, stack, target, run, results: resolve(results), drift, networksBeside, ...session };
   }
 
-  /** @throws InputError if the user has a network under the name of a further slot */
-  async #setUp(written: LoadedExperiment): Promise<ReadyStack> {
-    const { session, number } = this.slot;
+  async #setUp(written: LoadedExperiment, refusal: Error | undefined): Promise<ReadyStack> {
+    const { session, number, locks } = this.slot;
     const loaded = inSlot(written, number);
-    const options = await withStoredOptions(written.experiment.name, this.options);
-    const name = stackName(loaded.experiment.name, options);
-    const { slotOf, target } = await storedSettings(name);
-    if (number > 1 && slotOf === undefined && target !== undefined) await requireEmptyStack(name, session);
-    // Only the first slot reports which target it has chosen.
-    const chosen = number > 1 && { target: targetName(options) };
-    const ready = await setUp(loaded, { ...options, ...chosen, slotOf, discardData: this.ownsData }, session);
-    this.#opened = { ...ready, wasDeployed: this.wasDeployed ?? (ready.wasDeployed && slotOf === undefined) };
+    const { claim, destroy, later = [], ...options } = await withStoredOptions(written.experiment.name, this.options);
+    const slotOf = number > 1 || destroy ? stackName(written.experiment.name, options) : undefined;
+    // A further slot names its target, so that only the first one reports the choice.
+    const bySlot =
+      number === 1
+        ? { refusal, later: this.#opened === undefined ? later : [] }
+        : { refusal: slotTakenError(stackName(loaded.experiment.name, options)), target: targetName(options) };
+    this.#opened = await setUp(loaded, { ...options, ...bySlot, claim: { ...claim, slotOf } }, locks, session);
     this.#deployment = deploymentKeyOf(written);
-    const isTemporary = this.ownsData && (number > 1 || options.destroy === true);
-    await ready.stack.configure({ slotOf: isTemporary ? stackName(written.experiment.name, options) : undefined });
     return this.#opened;
   }
 
   /** Leaves the network to the user, so that no command destroys it. Returns the name of its stack. */
   async keep(): Promise<string> {
-    const name = stackName(slotName(this.#base.experiment.name, this.slot.number), this.options);
-    await configureStack(name, { slotOf: undefined });
-    return name;
+    await this.#opened?.network.leaveToUser(this.#opened.target.connection);
+    return stackName(slotName(this.#base.experiment.name, this.slot.number), this.options);
   }
 
-  /**
-   * Restores the stack's configuration to the base experiment. If `destroy` is true, it also destroys the stack, unless
-   * the stack was already deployed.
-   */
-  async close(destroy: boolean, wasDeployed = this.wasDeployed === true): Promise<void> {
+  /** Restores the stack's configuration to the base experiment. With `destroy`, it destroys a network that it owns. */
+  async close(destroy: boolean): Promise<void> {
     if (this.#opened === undefined) return;
-    const { stack } = this.#opened;
-    await stack.configure({ run: undefined, ...(await programConfig(inSlot(this.#base, this.slot.number))) });
+    const { number, session } = this.slot;
+    await this.#opened.stack.configure(await programConfig(inSlot(this.#base, number)));
     if (!destroy) return;
-    await destroyAfterRuns({ stack, wasDeployed }, this.slot.session);
-    // The stack of a further slot keeps its mark until it is removed.
-    if (this.slot.number === 1) await stack.configure({ slotOf: undefined });
+    // The stack of a further slot stays temporary until it is removed.
+    await (number === 1 ? destroyAfterRuns(this.#opened, session.reporter) : this.#opened.network.destroyIfOwned());
   }
 }
 
-async function requireEmptyStack(name: string, session: Session): Promise<void> {
-  const stack = await openStack(name, session);
-  if (stack === undefined || (await stack.isEmpty())) return;
-  const fix = `Run \`orrery destroy ${name}\` if it is no longer needed.`;
-  throw fileInputError("--parallel", `the stack ${name} is deployed, so a slot cannot use its name.`, fix);
+function slotTakenError(stack: string): InputError {
+  const fix = `Run \`orrery destroy ${stack}\` if it is no longer needed.`;
+  return fileInputError("--parallel", `the stack ${stack} is deployed, so a slot cannot use its name.`, fix);
 }

@@ -1,39 +1,31 @@
+import { mkdir, writeFile } from "node:fs/promises";
+import { join, resolve } from "node:path";
 import { expect, test } from "vitest";
-import { parseDeployedObjects } from "../../../components/kubernetes/deployed.ts";
-import { planDeployment } from "../../../components/plan.ts";
-import { setupSecrets } from "../../../schema/network/setup.ts";
-import { targetTraits } from "../../../targets/registry.ts";
-import { experimentWith, rendered } from "../../support/custom-startup.ts";
-import { savedFile } from "../../support/saved-files.ts";
+import { originRecord } from "../../../components/initial-data.ts";
+import type { StoredData } from "../../../components/kubernetes/stored-data.ts";
+import { buildDataRecord, dataChangesOf } from "../../../components/kubernetes/stored-data.ts";
+import { loadExperiment } from "../../../schema/load.ts";
+import { temporaryFolder } from "../../support/toolchain.ts";
 
-const commands = { setup: { command: ["init"] }, afterStart: { command: ["deploy"] } };
+/** Returns the data of an experiment in a new checkout, whose volumes start from a folder. */
+async function dataFrom(path: string, { isRerun = false } = {}): Promise<StoredData> {
+  const folder = await temporaryFolder();
+  await mkdir(join(folder, path), { recursive: true });
+  const volume = { from: isRerun ? join(folder, path) : path };
+  const file = join(folder, "chain.yaml");
+  await writeFile(file, JSON.stringify({ extends: resolve("test/e2e/aging-chain.yaml"), network: { volume } }));
+  return { ...originRecord((await loadExperiment(file)).experiment.network), volumes: [] };
+}
 
-test("a saved network runs no command again, and resolves its former host names", async () => {
-  const { objects, pod } = await rendered({ ...commands, from: await savedFile({ secrets: setupSecrets }) });
-  expect(objects.filter(({ kind }) => kind === "Job")).toEqual([]);
-  expect(pod("member-full-node")?.hostAliases?.[1]?.hostnames).toEqual([
-    "member-1.member.orrery-original.svc.cluster.local",
+test("another folder with the same base name is another origin, and the same folder in another checkout is not", async () => {
+  const deployed = buildDataRecord(await dataFrom("v1/data"));
+  expect(dataChangesOf(deployed, await dataFrom("v2/data"))).toMatchObject([
+    { field: "network.volume.from", before: "v1/data", after: "v2/data", outcome: "lost" },
   ]);
+  expect(dataChangesOf(deployed, await dataFrom("./v1/data/"))).toEqual([]);
+  expect(dataChangesOf(deployed, await dataFrom("v1/data", { isRerun: true }))).toEqual([]);
 });
 
-test("under its own name, it has the pods of the original", async () => {
-  const from = await savedFile({ secrets: setupSecrets, manifest: { names: ["x"] } });
-  expect((await rendered({ ...commands, from })).pod("member")).toEqual((await rendered(commands)).pod("member"));
-});
-
-test("any other origin than the deployed one counts as a loss of data", async () => {
-  const traits = await targetTraits("local");
-  const origins = [
-    {},
-    { from: await savedFile() },
-    { from: await savedFile({ manifest: { generation: 2 } }) },
-    { volume: { path: "/data", from: "/export" } },
-  ];
-  for (const before of origins) {
-    const deployed = parseDeployedObjects((await rendered(before)).objects);
-    const outcomes = origins.map(
-      (after) => planDeployment({ experiment: experimentWith(after) }, traits, deployed).changes[0]?.outcome,
-    );
-    expect(outcomes).toEqual(origins.map((after) => (after === before ? undefined : "lost")));
-  }
+test("a network that recorded only the base name keeps its data", async () => {
+  expect(dataChangesOf({ "network.volume.from": "data" }, await dataFrom("v1/data"))).toEqual([]);
 });

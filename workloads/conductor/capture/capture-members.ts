@@ -35,7 +35,9 @@ export async function captureMembers(
     })
     .sort((one, other) => Number(isDamagedPod(other.record)) - Number(isDamagedPod(one.record)))
     .slice(0, limits.pods);
-  const budget = { bytes: Math.min(limits.bytes, await store.spareBytes()), untilMs: now() + limits.timeMs };
+  const bytes = Math.min(limits.bytes, await store.spareBytes());
+  const reservedForStacks = withGoroutines ? Math.floor(bytes / 4) : 0;
+  const budget = { bytes: bytes - reservedForStacks, untilMs: now() + limits.timeMs };
   // A pod's items are read one at a time, because its shell container has little memory.
   const saveItems = ({ endpoint, record }: (typeof members)[number]) =>
     mapLimited(
@@ -47,7 +49,7 @@ export async function captureMembers(
   if (!withGoroutines) return saved;
 
   // The stacks come last, because the programs exit. They matter most if the requests have used up the time.
-  const lastBudget = { bytes: budget.bytes, untilMs: now() + limits.timeMs };
+  const lastBudget = { bytes: budget.bytes + reservedForStacks, untilMs: now() + limits.timeMs };
   const longer = { ...context, plan: { ...plan, timeoutMs: plan.timeoutMs + goroutinesExtraMs } };
   const saveStacks = ({ record }: (typeof members)[number]) =>
     save(record.pod, goroutinesItem, goroutineSource(record, context), lastBudget, longer);

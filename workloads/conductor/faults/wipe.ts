@@ -1,4 +1,9 @@
+import { dataRecordName } from "../../../schema/actions/upgrades.ts";
 import { messageOf } from "../../../schema/errors.ts";
+import type { RunSpec } from "../../../schema/run/spec.ts";
+import { emptiedKeyPrefix } from "../../../schema/saved/sample.ts";
+import type { Kubernetes } from "../kubernetes.ts";
+import { retry } from "../upgrades/retry.ts";
 import {
   addObservation,
   type BasicFaultContext,
@@ -49,6 +54,10 @@ export async function deleteClaims(
     const uids = await kubernetes.claims(spec.pods.namespace, names);
     member.claims = [...uids].map(([name, uid]) => ({ name, uid, newUid: null }));
     await context.save(evidence); // Save the old UIDs first, because verification needs them after a conductor restart.
+    if (spec.saved !== undefined)
+      await kubernetes.changeConfigMap(spec.pods.namespace, dataRecordName, {
+        [emptiedKeyPrefix + member.pod]: "true",
+      });
     for (const { name } of member.claims) await kubernetes.deleteClaim(spec.pods.namespace, name);
     addObservation(evidence, context, `the volumes of ${member.pod} go with it: ${names.join(", ") || "it has none"}`);
   } catch (error) {
@@ -65,4 +74,12 @@ export async function findNewClaims(context: BasicFaultContext, evidence: Mutabl
     const uids = await context.kubernetes.claims(context.spec.pods.namespace, names).catch(() => new Map());
     member.claims = claims.map((claim) => ({ ...claim, newUid: uids.get(claim.name) ?? null }));
   }
+}
+
+/** Returns the pods of a restored network whose volumes this run or an earlier one has emptied. */
+export async function readEmptiedPods(kubernetes: Kubernetes, { saved, pods }: RunSpec): Promise<string[] | undefined> {
+  if (saved === undefined) return undefined;
+  const read = () => kubernetes.configMapValues(pods.namespace, dataRecordName);
+  const keys = Object.keys(await retry("the emptied volumes could not be read", AbortSignal.timeout(60_000), read));
+  return keys.flatMap((key) => (key.startsWith(emptiedKeyPrefix) ? key.slice(emptiedKeyPrefix.length) : []));
 }

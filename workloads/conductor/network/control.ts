@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
+import pLimit from "p-limit";
 import { log } from "../../../nodes/shared/log.ts";
 import { messageOf } from "../../../schema/errors.ts";
 import type { LinkSet } from "../../../schema/links/link-set.ts";
@@ -6,7 +7,6 @@ import type { LinkShape, NetworkEvidence } from "../../../schema/links/links.ts"
 import type { RunSpec } from "../../../schema/run/spec.ts";
 import type { PlacedPod } from "../kubernetes-objects.ts";
 import { pause } from "../pause.ts";
-import { SerialQueue } from "../serial-queue.ts";
 import type { DesiredPodLinks } from "./agent-connection.ts";
 import { AgentDirectory } from "./agent-directory.ts";
 import { Agents } from "./agents.ts";
@@ -57,7 +57,7 @@ export class LinkControl {
   readonly #problems: NetworkEvidence["problems"] = [];
   readonly #periods: ProbePeriod[] = [];
   /** Serializes the changes, so that each link state is fully applied before the next one. */
-  readonly #queue = new SerialQueue();
+  readonly #inOrder = pLimit(1);
   readonly #ended = new AbortController();
   /** Resolves when the Chaos Mesh faults that an earlier conductor left behind have been removed. */
   readonly #cleared: Promise<unknown>;
@@ -122,12 +122,12 @@ export class LinkControl {
   async #end(): Promise<NetworkEvidence> {
     this.#ended.abort();
     await this.#following;
-    await this.#queue.run(async () => {
+    await this.#inOrder(async () => {
       this.#endPeriod();
       await this.#push();
     });
     const isCleared = await this.#clear();
-    return await this.#queue.run(async () => {
+    return await this.#inOrder(async () => {
       await this.#collect();
       for (const period of this.#periods) period.finish(Number.POSITIVE_INFINITY);
       const areReleased = await this.#agents.release();
@@ -175,7 +175,7 @@ export class LinkControl {
    * state.
    */
   #change(act: () => void): Promise<LinkChangeResult> {
-    return this.#queue.run(async () => {
+    return this.#inOrder(async () => {
       this.#endPeriod();
       await this.#push();
       act();
@@ -194,21 +194,19 @@ export class LinkControl {
 
   async #follow(): Promise<void> {
     for (let tick = 0; !this.#ended.signal.aborted; tick += 1) {
-      await this.#queue
-        .run(async () => {
-          const hasChanged = [await this.#findPods(), await this.#findAgents()].includes(true);
-          if (hasChanged) this.#endPeriod();
-          if (hasChanged || !this.#failures.isEmpty || tick % resyncTicks === 0) await this.#push();
-          const period = this.#periods.at(-1);
-          const isCurrent = period?.isOpen === true && isDeepStrictEqual(period.pods, this.#measurable());
-          if (!isCurrent && !this.#agents.isEmpty) {
-            this.#endPeriod();
-            this.#startPeriod(this.#dependencies.now());
-            await this.#push();
-          }
-          if (tick % 2 === 0) await this.#collect();
-        })
-        .catch((error: unknown) => this.#recordProblem(messageOf(error)));
+      await this.#inOrder(async () => {
+        const hasChanged = [await this.#findPods(), await this.#findAgents()].includes(true);
+        if (hasChanged) this.#endPeriod();
+        if (hasChanged || !this.#failures.isEmpty || tick % resyncTicks === 0) await this.#push();
+        const period = this.#periods.at(-1);
+        const isCurrent = period?.isOpen === true && isDeepStrictEqual(period.pods, this.#measurable());
+        if (!isCurrent && !this.#agents.isEmpty) {
+          this.#endPeriod();
+          this.#startPeriod(this.#dependencies.now());
+          await this.#push();
+        }
+        if (tick % 2 === 0) await this.#collect();
+      }).catch((error: unknown) => this.#recordProblem(messageOf(error)));
       // The signal also ends the loop.
       await pause(tickMs, this.#ended.signal);
     }

@@ -1,3 +1,4 @@
+import pLimit from "p-limit";
 import { z } from "zod";
 import { log } from "../../../nodes/shared/log.ts";
 import { messageOf } from "../../../schema/errors.ts";
@@ -6,7 +7,6 @@ import type { Kubernetes } from "../kubernetes.ts";
 import { type StatefulSet, statefulSetSchema } from "../kubernetes-objects.ts";
 import { pause } from "../pause.ts";
 import type { Pod } from "../pod.ts";
-import { SerialQueue } from "../serial-queue.ts";
 import { type PodVersion, podVersionSchema, templateOf, type VersionTemplate } from "./pod-template.ts";
 import { done, pollMs, retry } from "./retry.ts";
 
@@ -35,7 +35,7 @@ export class PodVersions {
   readonly #state: VersionState;
   readonly #kubernetes: Kubernetes;
   readonly #save: () => Promise<void>;
-  readonly #changes = new SerialQueue();
+  readonly #inOrder = pLimit(1);
   /** The revision in the template of each StatefulSet, if it is known. */
   readonly #written = new Map<string, string>();
   readonly #released = new AbortController();
@@ -72,7 +72,7 @@ export class PodVersions {
     this.#state.pods[pod] = version;
     await this.#save();
     this.#admitting ??= this.#keepAdmitting();
-    await this.#changes.run(() => this.#write(statefulSetOf(pod), template));
+    await this.#inOrder(() => this.#write(statefulSetOf(pod), template));
   }
 
   /**
@@ -127,9 +127,9 @@ export class PodVersions {
   async #keepAdmitting(): Promise<void> {
     const { signal } = this.#released;
     for (; !signal.aborted; await pause(pollMs, signal)) {
-      await this.#changes
-        .run(() => this.#admitAll())
-        .catch((error: unknown) => log("warn", "a new pod is not admitted yet", { reason: messageOf(error) }));
+      await this.#inOrder(() => this.#admitAll()).catch((error: unknown) =>
+        log("warn", "a new pod is not admitted yet", { reason: messageOf(error) }),
+      );
     }
   }
 

@@ -4,12 +4,13 @@ import { beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { stringify } from "yaml";
 import { Interrupted } from "../../../../cli/terminal/interrupt.ts";
 import { createReporter } from "../../../../engine/events.ts";
+import { withStackLocks } from "../../../../engine/network/locks.ts";
 import { withClusterAccess } from "../../../../engine/network/pulumi/deployed-location.ts";
 import { findExperiment, findStack, withStoredOptions } from "../../../../engine/network/pulumi/find-stack.ts";
 import { destroyAfterRuns } from "../../../../engine/run/clean-up/clean-up.ts";
 import { chooseTarget } from "../../../../engine/run/prepare/target.ts";
 import type { ReadyStack } from "../../../../engine/run/request.ts";
-import { setUp } from "../../../../engine/run/run.ts";
+import { setUp } from "../../../../engine/run/set-up.ts";
 import { EnvironmentError, InputError } from "../../../../schema/errors.ts";
 import { loadExperiment } from "../../../../schema/load.ts";
 import { deployedState, fakeHome, fakePulumi } from "../../../support/stubs/fake-pulumi.ts";
@@ -56,8 +57,10 @@ async function openStack(
   onTestFinished(() => rm(settings, { force: true }));
   vi.stubEnv("KUBECONFIG", kubeconfig);
   const images = { kv: "example.org/kv:1", driver: "example.org/driver:1", shell: "example.org/shell:1" };
-  const allOptions = { context, image: images, ...options };
-  const outcome = await setUp(loaded, allOptions, session()).catch((error: unknown) => error);
+  const allOptions = { context, image: images, claim: { id: "test" }, ...options };
+  const outcome = await withStackLocks((locks) => setUp(loaded, allOptions, locks, session())).catch(
+    (error: unknown) => error,
+  );
   return { outcome, changes };
 }
 
@@ -108,7 +111,7 @@ describe("a stack that was deployed with another kubeconfig that has the same co
     const { deployment } = stateOf(await kubeconfig("first", "http://127.0.0.1:9"));
     const connection = { name: "context", kubeconfig: await kubeconfig("second", second), context };
     const { outcome } = await openStack(connection.kubeconfig, { version: 3, deployment });
-    expect(outcome).toMatchObject({ wasDeployed: true });
+    expect(outcome).toMatchObject({ network: { isOwned: false } });
     const [root, before, ...others] = deployment.resources;
     const access = { kubeconfig: connection.kubeconfig, context };
     expect(withClusterAccess(deployment, connection)).toEqual({
@@ -123,7 +126,7 @@ describe("a stack that was deployed from another checkout and has no local setti
   test("is treated as a new stack if its cluster was reset", async () => {
     const file = await kubeconfig("first", await stubCluster());
     const { outcome, changes } = await openStack(file, stateOf(file), {}, false);
-    expect(outcome).toMatchObject({ stack: { name: stackName }, wasDeployed: false });
+    expect(outcome).toMatchObject({ stack: { name: stackName }, network: { isOwned: true } });
     expect(await changes()).toEqual(["config set"]);
   });
 
@@ -185,7 +188,7 @@ test.each([
   );
   const { outcome, changes } = await openStack(file, stateOf(file));
   const before = await changes();
-  await destroyAfterRuns(outcome as ReadyStack, session());
+  await destroyAfterRuns(outcome as ReadyStack, session().reporter);
   expect((await changes()).slice(before.length)).toEqual(expected);
   expect(messages.at(-1)).toMatch(message);
 });
@@ -245,7 +248,7 @@ test("defaults to kind for a non-root user, and reports that Docker is missing b
   vi.spyOn(process, "getuid").mockReturnValue(1000);
   onTestFinished(() => void vi.restoreAllMocks());
   vi.stubEnv("PATH", folder);
-  const outcome = await setUp(loaded, {}, session()).catch((error: unknown) => error);
+  const outcome = await withStackLocks((locks) => setUp(loaded, {}, locks, session())).catch((error: unknown) => error);
   expect(messages).toEqual([expect.stringMatching(/^deploying to kind on your Docker.*needs Linux and root/)]);
   expect(outcome).toBeInstanceOf(EnvironmentError);
   expect(String(outcome)).toMatch(/cannot deploy to the target kind: docker: .*no docker on PATH/);

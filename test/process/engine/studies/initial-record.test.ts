@@ -6,7 +6,7 @@ import { initialRecord } from "../../../../engine/studies/initial-record.ts";
 import { programDigests } from "../../../../engine/studies/program-digests.ts";
 import { newStudyRecord } from "../../../../engine/studies/study.ts";
 import { StudyRuns } from "../../../../engine/studies/study-runs.ts";
-import { loadCheck, loadStudy } from "../../../../schema/study/load.ts";
+import { loadCheck } from "../../../../schema/study/load.ts";
 import type { StudyRecord } from "../../../../schema/study/record.ts";
 import { temporaryFolder } from "../../../support/toolchain.ts";
 
@@ -19,16 +19,18 @@ async function unfinishedCard(changes: Partial<StudyRecord> = {}) {
   const study = await loadCheck("examples/custom.yaml", { "network.image": image }, { only: ["restart-all"] });
   const options = { target: "local", results };
   const programs = await programDigests([study.base], options);
-  const earlier = { ...newStudyRecord(study, new Date(0)), programs, wasDeployed: false, ...changes };
+  const current = { run: "interrupted", settings: {}, begun: new Date(0).toISOString() };
+  const earlier = { ...newStudyRecord(study, new Date(0)), programs, current, wasDeployed: false, ...changes };
   await writeStudy(studyFolder(results, earlier), earlier);
   const resume = async (more = {}) => {
     const messages: string[] = [];
-    const { id, wasDeployed } = await initialRecord(
+    const { record, claim } = await initialRecord(
       study,
       { ...options, ...more },
       { info: (text) => messages.push(text) },
     );
-    return { isResumed: id === earlier.id, ownsNetwork: wasDeployed === false, message: messages.join() };
+    const ownsNetwork = [claim.id, claim.formerIds].flat().includes(`${earlier.study}/${earlier.id}`);
+    return { isResumed: record.id === earlier.id, ownsNetwork, message: messages.join() };
   };
   return { study, options, earlier, program, resume };
 }
@@ -54,23 +56,8 @@ test("a record without programs opens, but its runs are not credited to the curr
 });
 
 test("a changed experiment does not inherit a network that may be the user's", async () => {
-  const { resume } = await unfinishedCard({ digest: "other" });
+  const { resume } = await unfinishedCard({ digest: "other", current: null });
   expect(await resume()).toEqual(restart(/the experiment, a file that it includes/, false));
-});
-
-test("a record does not claim a network if the mark on its stack can decide", async () => {
-  const { resume } = await unfinishedCard({ running: [] });
-  expect(await resume()).toEqual({ isResumed: true, ownsNetwork: false, message: "" });
-});
-
-test("a resumed sweep with --destroy does not claim a network that the user may have deployed since", async () => {
-  const results = await temporaryFolder();
-  const study = await loadStudy("examples/study-kv.yaml");
-  const earlier = { ...newStudyRecord(study, new Date(0)), running: [], wasDeployed: false };
-  await writeStudy(studyFolder(results, earlier), earlier);
-  const resumed = await initialRecord(study, { target: "local", results, destroy: true }, { info: expect.unreachable });
-  expect(resumed.id).toBe(earlier.id);
-  expect(resumed.wasDeployed).toBeUndefined();
 });
 
 test("a rebuild between two runs stops the card", async () => {
@@ -78,7 +65,7 @@ test("a rebuild between two runs stops the card", async () => {
   class WithoutCluster extends StudyRuns {
     override prepareRun = async () => ({}) as never;
   }
-  const history = { isInherited: false, record: () => earlier, save: async () => expect.unreachable() };
+  const history = { claim: { id: "card" }, record: () => earlier, save: async () => expect.unreachable() };
   const runner = new WithoutCluster(study, options, {} as never, history);
   await writeFile(program, "second build");
   await expect(runner.execute({ run: "next", slot: 1, settings: {}, loaded: study.base })).rejects.toThrow(

@@ -1,12 +1,11 @@
 import { writeFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
-import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { expect, test } from "vitest";
 import { studyText } from "../../../../analysis/study/outcome.ts";
 import { renderStudy } from "../../../../analysis/study/page.ts";
 import { Interrupted } from "../../../../cli/terminal/interrupt.ts";
 import { createReporter } from "../../../../engine/events.ts";
 import type { StudyRunner, StudyStep } from "../../../../engine/studies/recorded-runs.ts";
-import { runOrResumeStudy } from "../../../../engine/studies/run-or-resume.ts";
 import { StackRuns } from "../../../../engine/studies/slots/stack-runs.ts";
 import { isStudyComplete, newStudyRecord, runStudy } from "../../../../engine/studies/study.ts";
 import { StudyRuns } from "../../../../engine/studies/study-runs.ts";
@@ -138,65 +137,28 @@ test("a study of Byzantine twins deploys a new network for every run, and groups
   ]);
 });
 
-describe("a run that needs a new network", () => {
-  /** Returns the steps that the runner performs before it starts the run. */
-  async function prepare(file: string, wasDeployed: boolean, earlier?: Pick<StudyRecord, "wasDeployed">) {
-    const loaded = await loadStudy(file);
-    const steps = [] as string[];
-    class Stub extends StudyRuns {
-      override get wasDeployed() {
-        return wasDeployed;
-      }
-      override destroyNetwork = async () => void steps.push("destroy");
-      override prepareRun = () => Promise.reject(new Error("run"));
-    }
-    const session = { reporter: { warn: () => steps.push("warn") } } as never;
-    const runner = new Stub(loaded, { target: "none", results: "results" }, { number: 1, session } as never, {
-      isInherited: earlier?.wasDeployed === false,
-      record: () => ({ runs: [] }),
-      save: async () => undefined,
-    });
-    await runner
-      .execute({ run: "next", slot: 1, settings: {}, loaded: loaded.base, needsNewNetwork: true })
-      .catch(({ message }) => steps.push(message));
-    return steps;
+test.each([
+  ["examples/study-twins.yaml", "is already deployed, and the next run needs a new one"],
+  ["examples/break-kv.yaml", "is already deployed, and a fault search would destroy it"],
+  ["examples/study-kv.yaml", "the network is kept because it was deployed before the study"],
+])("if a run of %s needs a new network but the user has one, the study says: %s", async (file, text) => {
+  const loaded = await loadStudy(file);
+  const messages: string[] = [];
+  class OnUsersNetwork extends StudyRuns {
+    override discardNetwork = async (_: unknown, refusal?: Error) => (refusal ? Promise.reject(refusal) : false);
+    override prepareRun = () => Promise.reject(new Error("the run starts"));
   }
-
-  test("first destroys the network that the study deployed, even if the study has since been resumed by a new command", async () => {
-    expect(await prepare("examples/study-twins.yaml", false)).toEqual(["destroy", "run"]);
-    expect(await prepare("examples/study-twins.yaml", true, { wasDeployed: false })).toEqual(["destroy", "run"]);
-  });
-
-  test("never destroys a network that was deployed before the study", async () => {
-    const rejection = [expect.stringContaining("is already deployed, and the next run needs a new one")];
-    expect(await prepare("examples/study-twins.yaml", true)).toEqual(rejection);
-    expect(await prepare("examples/study-twins.yaml", true, { wasDeployed: true })).toEqual(rejection);
-    expect(await prepare("examples/study-kv.yaml", true)).toEqual(["warn", "run"]);
-  });
-});
-
-test("a fault search refuses the user's network, also when the command is repeated", async () => {
-  const wasDeployed = vi.spyOn(StackRuns.prototype, "wasDeployed", "get");
-  vi.spyOn(StackRuns.prototype, "prepareRun").mockImplementation(async () => {
-    wasDeployed.mockReturnValue(true);
-    return {} as never;
-  });
-  onTestFinished(() => void vi.restoreAllMocks());
-  const search = await loadStudy("examples/break-kv.yaml");
-  const options = { target: "local", results: await temporaryFolder() };
-  vi.stubEnv("ORRERY_HOME", options.results);
-  onTestFinished(() => void vi.unstubAllEnvs());
-  const reporter = { info: () => undefined, settle: () => undefined };
-  const session = { reporter, signals: { command: new AbortController().signal } } as never;
-  for (const _ of ["first", "repeated"]) {
-    wasDeployed.mockReturnValue(undefined);
-    await expect(runOrResumeStudy(search, "break-kv.yaml", options, session)).rejects.toThrow("is already deployed");
-  }
+  const slot = { number: 1, session: { reporter: { warn: (warning: string) => messages.push(warning) } } } as never;
+  const history = { claim: { id: "study" }, record: () => ({ runs: [] }), save: async () => undefined };
+  await new OnUsersNetwork(loaded, { results: "results" }, slot, history)
+    .execute({ run: "next", slot: 1, settings: {}, loaded: loaded.base, needsNewNetwork: true })
+    .catch(({ message }) => messages.push(message));
+  expect(messages[0]).toContain(text);
 });
 
 test("starts no further run after an interrupt", async () => {
   const signals = { command: AbortSignal.abort(new Interrupted()), children: new AbortController().signal };
   const slot = { number: 1, session: { reporter: createReporter(() => {}), signals } } as never;
-  const runs = new StackRuns(study.base, { target: "none", results: "results" }, slot);
+  const runs = new StackRuns(study.base, { results: "results", claim: { id: "study" }, destroy: false }, slot);
   await expect(runs.prepareRun(study.base, "next")).rejects.toThrow(Interrupted);
 });

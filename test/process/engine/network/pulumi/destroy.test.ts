@@ -3,7 +3,9 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { createReporter } from "../../../../../engine/events.ts";
-import { findStack } from "../../../../../engine/network/pulumi/find-stack.ts";
+import { acquireNetwork } from "../../../../../engine/network/lease.ts";
+import type { StackLocks } from "../../../../../engine/network/locks.ts";
+import { withStackLocks } from "../../../../../engine/network/locks.ts";
 import { EnvironmentError } from "../../../../../schema/errors.ts";
 import { deployedState, fakeHome, fakePulumi } from "../../../../support/stubs/fake-pulumi.ts";
 import { stubCluster, writeKubeconfig } from "../../../../support/stubs/stub-cluster.ts";
@@ -27,8 +29,8 @@ async function destroyStack(kubeconfig: string, state = deployedState(stack, nam
     reporter: { ...createReporter(() => {}), info: (text: string) => void messages.push(text) },
     signals: { command: new AbortController().signal, children: new AbortController().signal },
   };
-  const found = await findStack(stack, {}, session);
-  const error: unknown = await found.destroy(session.signals).catch((reason: unknown) => reason);
+  const destroy = async (locks: StackLocks) => (await acquireNetwork(stack, locks, session)).destroyOnRequest();
+  const error: unknown = await withStackLocks(destroy).catch((reason: unknown) => reason);
   return { error, messages, changes: await changes() };
 }
 

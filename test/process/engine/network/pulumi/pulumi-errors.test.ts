@@ -29,7 +29,7 @@ test("a failed preview reports the cause, and states that nothing was changed", 
   );
   const signals = { command: new AbortController().signal, children: new AbortController().signal };
   const cluster = { name: "local", context: "none", kubeconfig: "/none" };
-  const failure = await stack?.preview(cluster, {} as never, signals).catch((error: unknown) => error);
+  const failure = await stack?.preview(cluster, {} as never, {}, signals).catch((error: unknown) => error);
   expect(failure).toBeInstanceOf(EnvironmentError);
   expect(String(failure)).toBe(
     `EnvironmentError: pulumi preview of stack kv-local failed\n${reason}  Nothing was changed.`,

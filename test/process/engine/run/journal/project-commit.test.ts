@@ -1,7 +1,7 @@
 import { copyFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { savedProjectCommit, saveProjectCommit } from "../../../../../engine/run/journal/project-commit.ts";
+import { projectCommit } from "../../../../../engine/run/journal/project-commit.ts";
 import { markUncollected } from "../../../../../engine/run/journal/uncollected.ts";
 import { loadExperiment } from "../../../../../schema/load.ts";
 import { run } from "../../../../../toolchain/exec.ts";
@@ -15,8 +15,7 @@ test("a run records the commit of its experiment's repository, and changes other
   const record = async (id: string) => {
     const started = { results: join(folder, "results"), loaded, run: id };
     await markUncollected(started.results, loaded, id);
-    await saveProjectCommit(started, { warn: expect.unreachable });
-    return await savedProjectCommit(started);
+    return await projectCommit(started, { warn: expect.unreachable });
   };
   expect(await record("no-repository")).toBeUndefined();
   git(folder, "init");

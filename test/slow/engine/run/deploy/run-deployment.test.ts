@@ -1,8 +1,10 @@
 import { join } from "node:path";
 import { expect, test, vi } from "vitest";
+import { expiryAfter } from "../../../../../engine/network/pulumi/expiry.ts";
 import { RunDeployment } from "../../../../../engine/run/deploy/run-deployment.ts";
 import { type Changes, type LoadedExperiment, loadExperiment } from "../../../../../schema/load.ts";
 import { type RecordedStack, replayProgram } from "../../../../../stacks/replay.ts";
+import { environment } from "../../../../support/results/results.ts";
 import { fakeHome } from "../../../../support/stubs/fake-pulumi.ts";
 import { ObjectStore } from "../../../../support/stubs/object-store.ts";
 import { stubCluster, writeKubeconfig } from "../../../../support/stubs/stub-cluster.ts";
@@ -36,12 +38,20 @@ async function stubStack() {
     state = { ...state, resources: network.map((one) => ({ ...one, outputs: one.inputs, isExternal: false })) };
     store.delete(lock);
   });
+  const configure = vi.fn();
   const run = async (id: string, changes: Changes = {}) => {
     const { signal } = new AbortController();
     const deployment = new RunDeployment({
       run: id,
       loaded: await loadExperiment("examples/kv.yaml", changes),
-      stack: { up, recorded: async () => state, isSettled: async () => state.resources.length > 0 },
+      description: { source: id, slot: 1, deadlineSeconds: 60, environment },
+      stack: {
+        up,
+        configure,
+        drift: async () => [],
+        recorded: async () => state,
+        isSettled: async () => state.resources.length > 0,
+      },
       connection: { name: "context", kubeconfig, context: "it" },
       reporter: { info: vi.fn(), warn: vi.fn() } as never,
       signals: { command: signal, children: signal },
@@ -50,7 +60,7 @@ async function stubStack() {
     await deployment.close(failure === undefined);
     return failure;
   };
-  return { store, cluster, config, up, run };
+  return { store, cluster, config, configure, up, run };
 }
 
 test("another workload needs no update, and replaces the objects of the previous run", async () => {
@@ -59,7 +69,7 @@ test("another workload needs no update, and replaces the objects of the previous
   expect(await run("b", { "workload.phases.measure": "77s" })).toBeUndefined();
   expect(up).toHaveBeenCalledTimes(1);
   const keys = ["configmaps/run-b", "jobs/run-b", "networkpolicies/run-b", "secrets/run-b-token"];
-  expect([...store.keys()].sort()).toEqual(keys);
+  expect([...store.keys()].sort()).toEqual(["configmaps/description-a", "configmaps/description-b", ...keys]);
   const spec = JSON.parse(store.get("configmaps/run-b")?.data?.["spec.json"] ?? "");
   expect(spec).toMatchObject({ run: "b", phases: { measureMs: 77_000 } });
 });
@@ -72,6 +82,15 @@ test("another image, another setting and a new ttl each cause an update", async 
   await run("c", { "network.memory": "300Mi" });
   expect(await run("d", { "network.memory": "300Mi", ttl: "1h" })).toBeUndefined();
   expect(up).toHaveBeenCalledTimes(4);
+});
+
+test("a run that renews the ttl also stores the new time for plain Pulumi", async () => {
+  const { config, configure, up, run } = await stubStack();
+  Object.assign(config, { "orrery:expires": expiryAfter(600_000) });
+  await run("a", { ttl: "1h" });
+  expect(await run("b", { ttl: "1h" })).toBeUndefined();
+  expect(up).toHaveBeenCalledTimes(1);
+  expect(Date.parse(configure.mock.lastCall?.[0].expires)).toBeGreaterThan(Date.now() + 3_000_000);
 });
 
 test("a failed Job fails the run, and the next run updates the network", async () => {

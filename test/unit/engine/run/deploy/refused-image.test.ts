@@ -93,7 +93,7 @@ test("aborts pulumi and fails the deployment with the image's name if the image 
   const idleSignal = new AbortController().signal;
   const signals = { command: idleSignal, children: idleSignal };
   const deployed = deploy({
-    stack: { up },
+    stack: { up, drift: async () => [] },
     connection: { kubeconfig, context: "it" } as never,
     loaded: { experiment: { name: "kv", network: { system: "kv" } } } as never,
     reporter,

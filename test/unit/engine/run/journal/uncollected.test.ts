@@ -2,35 +2,31 @@ import { createHash } from "node:crypto";
 import { mkdtemp, readdir, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { runFolders, uncollectedRuns } from "../../../../../analysis/results/run-folders.ts";
-import { findUncollected, markUncollected, unmarkUncollected } from "../../../../../engine/run/journal/uncollected.ts";
+import { collectRun } from "../../../../../engine/run/collect-run.ts";
+import { markedExperiment, markUncollected, unmarkUncollected } from "../../../../../engine/run/journal/uncollected.ts";
 import { ConductorClient } from "../../../../../engine/run/load/conductor-client.ts";
 import { hasResults, mayHaveResults } from "../../../../../engine/run/load/failed-run.ts";
 import { loadExperiment } from "../../../../../schema/load.ts";
 import type { RunStatus } from "../../../../../schema/run/conductor-api.ts";
+import { fakeHome } from "../../../../support/stubs/fake-pulumi.ts";
 import { stubApiServer } from "../../../../support/stubs/https-server.ts";
+import { stubCluster, writeKubeconfig } from "../../../../support/stubs/stub-cluster.ts";
 
-test("findUncollected returns a started run and its experiment until the run is marked as collected", async () => {
-  const results = await mkdtemp(join(tmpdir(), "orrery-uncollected-test-"));
-  try {
-    const loaded = await loadExperiment("examples/kv.yaml", { "network.replicas": "5" });
-    await markUncollected(results, loaded, "20260115-120000");
-    await markUncollected(results, loaded, "20260115-130000");
-    expect(await runFolders(results, "kv")).toEqual([]);
-    const newest = await findUncollected(results, "kv");
-    expect(newest.run).toBe("20260115-130000");
-    expect(newest.loaded.experiment).toEqual(loaded.experiment);
-    expect((await findUncollected(results, "kv/20260115-120000")).run).toBe("20260115-120000");
-    await unmarkUncollected(results, loaded, "20260115-130000");
-    await expect(findUncollected(results, "kv/20260115-130000")).rejects.toThrow("There are 20260115-120000");
-    await rm(join(results, "kv/20260115-120000.incomplete/experiment.yaml")); // Older releases lack this file.
-    await expect(findUncollected(results, "kv")).rejects.toThrow(
-      /is missing. Restore the experiment file.*: cp <file> .*yaml$/,
-    );
-  } finally {
-    await rm(results, { recursive: true });
-  }
+test("a started run keeps its experiment until it is collected, and an error lists the uncollected runs", async () => {
+  const results = await fakeHome();
+  vi.stubEnv("KUBECONFIG", await writeKubeconfig(join(results, "kubeconfig"), "it", await stubCluster()));
+  const collect = (run: string) => collectRun(run, { results, context: "it" }, {} as never);
+  const loaded = await loadExperiment("examples/kv.yaml", { "network.replicas": "5" });
+  await markUncollected(results, loaded, "20260115-120000");
+  await markUncollected(results, loaded, "20260115-130000");
+  expect(await runFolders(results, "kv")).toEqual([]);
+  expect((await markedExperiment(results, "kv", "20260115-130000"))?.experiment).toEqual(loaded.experiment);
+  await unmarkUncollected(results, loaded, "20260115-130000");
+  await expect(collect("kv/20260115-130000")).rejects.toThrow("There are 20260115-120000");
+  await rm(join(results, "kv/20260115-120000.incomplete/experiment.yaml")); // Older releases lack this file.
+  await expect(collect("kv")).rejects.toThrow(/is missing. Restore the experiment file.*: cp <file> .*yaml$/);
 });
 
 test("a run remains listed as uncollected during its collection and after a failed collection", async () => {
@@ -43,7 +39,7 @@ test("a run remains listed as uncollected during its collection and after a fail
   let isHealthy = false;
   const sha256 = createHash("sha256").update("{}").digest("hex");
   const config = await stubApiServer(async ({ url = "" }, response) => {
-    found.push((await findUncollected(results, "kv")).loaded.source);
+    found.push(String((await markedExperiment(results, "kv", "r1"))?.source));
     if (url.endsWith("/files"))
       response.end(JSON.stringify({ files: files.map((path) => ({ path, bytes: 2, sha256 })) }));
     else if (isHealthy || url.endsWith(files[0] ?? "")) response.end("{}");

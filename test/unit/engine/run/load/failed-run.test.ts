@@ -25,17 +25,15 @@ async function stop(delivered: readonly boolean[], { problem, isInterrupted = fa
       state = "complete";
     },
   };
-  const stack = { configure: async (values: object) => void events.push(JSON.stringify(Object.keys(values))) };
   const command = isInterrupted ? AbortSignal.abort() : new AbortController().signal;
   const request = {
     run: "r",
-    stack,
     signals: { command },
     reporter: { warn: (text: string) => void events.push(text) },
   };
   const result = await stopFailedRun(failed, request, conductor).catch((error: unknown) => error);
-  expect(events.slice(0, 2)).toEqual(["stopped", '["run"]']);
-  return { result, warnings: events.slice(2) };
+  expect(events[0]).toBe("stopped");
+  return { result, warnings: events.slice(1) };
 }
 
 interface Case {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { findUncollected, markUncollected } from "../../../../../engine/run/journal/uncollected.ts";
+import { markedExperiment, markUncollected } from "../../../../../engine/run/journal/uncollected.ts";
 import { inSlot, slotName } from "../../../../../engine/studies/slots/slot-names.ts";
 import { whyAlone } from "../../../../../engine/studies/slots/slot-sizing.ts";
 import { loadExperiment } from "../../../../../schema/load.ts";
@@ -22,7 +22,7 @@ test("the settings of a slot's stack describe its copy to plain pulumi", async (
 test("an interrupted run is found under the experiment's name, and collected from its slot", async () => {
   const results = await temporaryFolder();
   await markUncollected(results, inSlot(etcd, 3), "20260115-120000");
-  expect((await findUncollected(results, "etcd")).loaded.experiment.name).toBe("etcd-slot-3");
+  expect((await markedExperiment(results, "etcd", "20260115-120000"))?.experiment.name).toBe("etcd-slot-3");
 });
 
 test.each([

@@ -95,3 +95,9 @@ test("an interrupt rejects the waiting runs", async () => {
   const { runAll } = poolOf(2, { signal: AbortSignal.abort(new Error("interrupted")) });
   await expect(runAll(3)).rejects.toThrow("interrupted");
 });
+
+test("if existing data does not start under the name of a copy, all runs use the first slot", async () => {
+  const { pool, run, runAll } = poolOf(3, { mayDependOnName: true });
+  await runAll(40, (slot) => (slot > 1 ? Promise.reject(new StartupFailure("cannot listen")) : run(slot)));
+  expect(pool.limit).toBe(1);
+});

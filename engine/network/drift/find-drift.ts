@@ -1,0 +1,106 @@
+/** Finds the changes that were made by hand to the objects of a stack. See docs/decisions/0051-drift.md. */
+
+import type { KubeConfig, KubernetesObject } from "@kubernetes/client-node";
+import { patchForceAnnotation } from "../../../components/kubernetes/deployed.ts";
+import { dataRecordName, incompatibleVersionsKey } from "../../../schema/actions/upgrades.ts";
+import { EnvironmentError, RunFailure } from "../../../schema/errors.ts";
+import { upgradedLabels } from "../../../schema/network/member-pods.ts";
+import type { RecordedResource } from "../../../stacks/state-difference.ts";
+import { mapLimited } from "../../../workloads/core/map-limited.ts";
+import type { DriftPolicy } from "../../session.ts";
+import type { ProxiedRequest } from "../cluster/proxied-request.ts";
+import { sendApiRequest } from "../cluster/proxied-request.ts";
+import { ServiceUnreachable } from "../cluster/retry.ts";
+import type { ChangedField } from "./changed-fields.ts";
+import { changedFields } from "./changed-fields.ts";
+
+export interface DriftedObject {
+  readonly resource: RecordedResource;
+  /** Absent if the object is missing. */
+  readonly fields?: readonly ChangedField[];
+}
+
+/** Jobs have finished, faults replace volumes, and a patch does not describe a whole object. */
+const uncheckedType = /:(Job|PersistentVolume|PersistentVolumeClaim|\w+Patch)$/;
+const concurrentReads = 16;
+
+export async function findDrift(config: KubeConfig, resources: readonly RecordedResource[]): Promise<DriftedObject[]> {
+  const objects = resources.filter(
+    ({ type, inputs, isExternal }) =>
+      type.startsWith("kubernetes:") && inputs.kind && !isExternal && !uncheckedType.test(type),
+  );
+  const check = async (resource: RecordedResource): Promise<DriftedObject[]> => {
+    const live = await requestObject(config, resource);
+    if (live === undefined) return [{ resource }];
+    const fields = changedFields(resource.inputs, live).filter(({ path }) => !isAllowed(live, path));
+    return fields.length === 0 ? [] : [{ resource, fields }];
+  };
+  return (await mapLimited(objects, check, concurrentReads)).flat();
+}
+
+/** Returns true for the changes of the conductor, and for the scaling of a network that supports it. */
+function isAllowed(
+  { metadata: { name, labels = {}, annotations = {} } = {} }: KubernetesObject,
+  path: string,
+): boolean {
+  const isUpgraded = Object.entries(upgradedLabels).every(([label, value]) => labels[label] === value);
+  const isScaled = path === "spec.replicas" && patchForceAnnotation in annotations;
+  return isUpgraded || isScaled || (name === dataRecordName && path === `data.${incompatibleVersionsKey}`);
+}
+
+/** Sends a request for the object of a resource, and returns the object unless it is missing. `path` is a query. */
+export async function requestObject(
+  config: KubeConfig,
+  resource: RecordedResource,
+  request: ProxiedRequest = { path: "" },
+): Promise<KubernetesObject | undefined> {
+  const { apiVersion, kind, metadata } = Object(resource.outputs);
+  const plural = `${kind.toLowerCase()}s`
+    .replace(/([^aeiou])ys$/, "$1ies")
+    .replace(/sss$/, "sses")
+    .replace(/ss$/, "s");
+  const scope = metadata.namespace ? `/namespaces/${metadata.namespace}` : "";
+  const path = `/${apiVersion === "v1" ? "api" : "apis"}/${apiVersion}${scope}/${plural}/${metadata.name}${request.path}`;
+  const { status, body } = await sendApiRequest(config, objectText(resource), { ...request, path });
+  if (status < 300) return JSON.parse(body.toString());
+  if (status === 404) return undefined;
+  const Failure = status === 429 || status >= 500 ? ServiceUnreachable : RunFailure;
+  throw new Failure(`the cluster answered ${status} for ${objectText(resource)}: ${body.toString().slice(0, 400)}`);
+}
+
+const objectText = ({ outputs }: RecordedResource): string => `${outputs.kind} ${Object(outputs.metadata).name}`;
+
+/** Returns one line for each difference. It has both values, unless they are secret. */
+export const describeDrift = (drift: readonly DriftedObject[]): string[] =>
+  drift.flatMap(({ resource, fields }) => {
+    const object = objectText(resource);
+    const change = resource.inputs.kind === "Secret" ? () => "has changed" : changeText;
+    return fields?.map((field) => `${object}: ${field.path} ${change(field)}`) ?? `${object} is missing`;
+  });
+
+const maxValueLength = 100;
+
+/** Long values, such as files, are shown from just before their first difference. */
+function changeText({ planned, live }: ChangedField): string {
+  const [wanted = "not set", found = "not set"] = [planned, live].map((value) => JSON.stringify(value));
+  const commonLength = wanted.split("").findIndex((character, index) => character !== found[index]);
+  const start = commonLength < maxValueLength - 20 ? 0 : commonLength - 20;
+  const excerpt = (text: string) =>
+    `${start > 0 ? "…" : ""}${text.slice(start, start + maxValueLength)}${text.length > start + maxValueLength ? "…" : ""}`;
+  return `is ${excerpt(found)} (planned: ${excerpt(wanted)})`;
+}
+
+/** @throws EnvironmentError if there are differences that the policy does not allow */
+export function requireAllowedDrift(
+  name: string,
+  differences: readonly string[],
+  policy: DriftPolicy | undefined,
+): void {
+  if (differences.length === 0 || policy === "allow") return;
+  throw new EnvironmentError(
+    [`The network ${name} was changed in the cluster, so a run would not test its experiment:`, ...differences].join(
+      "\n    ",
+    ),
+    "Add `--drift restore` to undo the changes and keep the data, or `--drift allow` to run anyway and state them in the verdict.",
+  );
+}
