@@ -22,7 +22,18 @@ const layers = {
   eks: ["targets", ...cluster],
   stacks: ["checkers/index", "presets/index", "targets", "components", "schema"],
   engine: ["stacks", "targets", "components", "workloads", "analysis", "images", "toolchain", "schema"],
-  library: ["engine", "checkers", "presets/index", "targets", "components", "analysis", "workloads/core", "toolchain", "schema"],
+  library: [
+    "engine",
+    "stacks",
+    "checkers",
+    "presets/index",
+    "targets",
+    "components",
+    "analysis",
+    "workloads/core",
+    "toolchain",
+    "schema",
+  ],
   ci: ["stacks", "eks", "targets", "components", "analysis", "images", "toolchain", "schema"],
   cli: [".*"],
 };
@@ -36,7 +47,7 @@ const directions = names.map((name, height) => {
   return {
     name: `${name}-imports-what-is-below-it`,
     severity: "error",
-    from: { path: `^${name}/`, pathNot: "^targets/registry" }, // The registry imports every target.
+    from: { path: `^${name}/`, pathNot: "^(targets/registry|stacks/main)" }, // These import every target, and the library.
     to: { path: ours, pathNot: `^(${[name, ...layers[name]].join("|")})` },
   };
 });

@@ -8,7 +8,8 @@ import { ifMissing } from "../toolchain/files.ts";
 import { sourceRoot } from "../toolchain/source-root.ts";
 import { git } from "./changes.ts";
 import { allowGit, lacksGitSetting } from "./git-dependency.ts";
-import type { GraphRequest, StackGraph } from "./graphs.ts";
+import type { GraphRequest } from "./graphs.ts";
+import type { StackGraph } from "./stack-graph.ts";
 
 /**
  * Renders the stacks as they were at a commit. The commit is checked out into a temporary folder and rendered with that

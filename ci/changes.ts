@@ -42,7 +42,17 @@ export async function experimentsAt(
   commit: string,
   schema: string = experimentSchemaVersion,
 ): Promise<string[]> {
-  const args = ["grep", "--name-only", "-z", "-e", `^schema: *["']\\?${schema}`, commit, "--", "*.yaml", "*.yml"];
+  return await filesMatching(project, commit, `^schema: *["']\\?${schema}`, ["*.yaml", "*.yml"]);
+}
+
+/** Lists the files at a commit whose content matches a pattern. */
+export async function filesMatching(
+  project: string,
+  commit: string,
+  pattern: string,
+  paths: readonly string[],
+): Promise<string[]> {
+  const args = ["grep", "--name-only", "-z", "-e", pattern, commit, "--", ...paths];
   const { code, stdout, stderr } = await exec("git", args, { cwd: project });
   if (code !== 0 && code !== 1) {
     throw gitFailure(stderr.trim());

@@ -1,8 +1,10 @@
 import { isDeepStrictEqual } from "node:util";
 import { structuredPatch } from "diff";
 import { stringify } from "yaml";
+import { parsePath } from "../schema/advice/zod-issues.ts";
 import type { ResourceChange } from "../schema/results/preview.ts";
 import { objectName, type RenderedResource, withoutSecrets } from "../stacks/render.ts";
+import { withoutPath } from "../stacks/state-difference.ts";
 import type { ReplacingFields } from "./force-new.ts";
 
 /**
@@ -41,8 +43,14 @@ async function diffResource(
   replacingFields: ReplacingFields,
 ): Promise<ResourceChange[]> {
   if (before === undefined) return [changeOf("create", undefined, after, [])];
-  if (isDeepStrictEqual(before.inputs, after.inputs)) return [];
-  const fields = await replacingFields(before, after);
+  const applied = ({ inputs }: RenderedResource) => (after.kept ?? []).reduce(withoutPath, inputs);
+  if (isDeepStrictEqual(applied(before), applied(after))) return [];
+  // The plugin normalizes only one side, so it also reports quantities such as 2000m that have not changed.
+  const valueAt = (field: string, { inputs }: RenderedResource) =>
+    parsePath(field).reduce((value, key) => Object(value)[key], inputs as unknown);
+  const isSame = (field: string) =>
+    valueAt(field, after) !== undefined && isDeepStrictEqual(valueAt(field, before), valueAt(field, after));
+  const fields = (await replacingFields(before, after)).filter((field) => !isSame(field));
   return [changeOf(fields.length > 0 ? "replace" : "update", before, after, fields)];
 }
 

@@ -7,36 +7,22 @@ import { recipeOf } from "../images/table.ts";
 import { InputError } from "../schema/errors.ts";
 import { isFolderImage } from "../schema/images/folder-image.ts";
 import { loadExperiment } from "../schema/load.ts";
-import type { DataChange } from "../schema/results/preview.ts";
-import type { RenderedResource } from "../stacks/render.ts";
 import { sampleGraph } from "../stacks/sample.ts";
 import { targetTraits } from "../targets/registry.ts";
 import { git } from "./changes.ts";
 import { clusterGraph } from "./cluster-stack.ts";
+import { isPulumiProject, programGraphs } from "./own-programs.ts";
+import type { StackGraph } from "./stack-graph.ts";
+import { isSameStack } from "./stack-graph.ts";
 
 /** Selects the stacks to render. */
 export interface GraphRequest {
-  /** Experiment files, relative to the project. */
+  /** Experiment files and the Pulumi.yaml files of the user's own programs, relative to the project. */
   readonly experiments: readonly string[];
   readonly targets: readonly string[];
   /** Whether to include the stack that creates an EKS cluster. */
   readonly cluster: boolean;
 }
-
-/** The resources of a stack, or the error that prevented rendering them. */
-export interface StackGraph {
-  readonly stack: string;
-  /** The experiment file, relative to the project. For a stack without an experiment, this is its Pulumi program. */
-  readonly experiment: string;
-  readonly target: string;
-  readonly graph?: readonly RenderedResource[] | undefined;
-  /** The changes that affect the data stored by the deployed stack. */
-  readonly data?: readonly DataChange[] | undefined;
-  readonly error?: string | undefined;
-}
-
-export const isSameStack = (one: StackGraph) => (other: StackGraph) =>
-  one.experiment === other.experiment && one.target === other.target;
 
 /**
  * Renders stacks without a cluster. An invalid experiment yields a single stack with an error.
@@ -50,7 +36,8 @@ export async function stackGraphs(
 ): Promise<StackGraph[]> {
   const graphs: StackGraph[] = [];
   for (const experiment of request.experiments) {
-    graphs.push(...(await graphsOf(project, experiment, request.targets, before)));
+    const render = isPulumiProject(experiment) ? programGraphs : graphsOf;
+    graphs.push(...(await render(project, experiment, request.targets, before)));
   }
   if (request.cluster) {
     graphs.push({ stack: "cluster-eks", experiment: "eks/program.ts", target: "eks", graph: await clusterGraph() });
@@ -74,7 +61,7 @@ async function graphsOf(
       const traits = await targetTraits(target);
       const plan = planDeployment(loaded, traits, deployed);
       const images = await createImageResolver(plan.images);
-      const graph = await sampleGraph(plan.experiment, { run: "sample", target: { ...traits, images }, deployed });
+      const graph = await sampleGraph(plan.experiment, { target: { ...traits, images }, deployed });
       graphs.push({ ...place, graph, data: plan.changes });
     } catch (error) {
       if (!(error instanceof InputError)) throw error;

@@ -36,7 +36,9 @@ export function previewMarkdown(preview: Preview): string {
 function groupIdenticalStacks(stacks: readonly StackPreview[]): StackGroup[] {
   const key = ({ experiment, source, error, changes, data, before, after }: StackPreview) => {
     const footprints = [before, after].map((footprint) => footprint && { ...footprint, objects: 0 });
-    return JSON.stringify([experiment, source, error, changes, data, footprints]);
+    // The unchanged lines around a change differ between targets, for example in the StorageClass.
+    const changed = changes.map((change) => ({ ...change, diff: change.diff.match(/^[+-].*/gm) }));
+    return JSON.stringify([experiment, source, error, changed, data, footprints]);
   };
   return [...Map.groupBy(stacks, key).values()] as unknown as StackGroup[];
 }
@@ -96,8 +98,10 @@ function renderSection(group: StackGroup, detailed: boolean): string {
 }
 
 /** Describes the effect on volume data, if the stack has volumes and is neither new nor removed. */
-function renderDataChanges({ before, after, data }: StackPreview): string[] {
+function renderDataChanges({ before, after, data, changes }: StackPreview): string[] {
   if (before === null || after === null || before.storage === 0) return [];
+  // A program can remove one of its networks, which the warning at the top reports.
+  if (data.length === 0 && changes.some((change) => change.kind === "delete" && losesState(change))) return [];
   const verdict = data.some(isLost) ? "**Data on volumes would be lost.**" : "Data on volumes is kept.";
   const condition = (change: DataChange) => (isLost(change) ? "" : ", if the StorageClass can grow volumes");
   return [[verdict, ...data.map((change) => `- ${formatDataChange(change)}${condition(change)}`)].join("\n")];

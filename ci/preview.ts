@@ -4,7 +4,7 @@ import type { ChangeSet } from "./changes.ts";
 import { footprintOf } from "./footprint.ts";
 import type { ReplacingFields } from "./force-new.ts";
 import { diffGraphs } from "./graph-diff.ts";
-import type { StackGraph } from "./graphs.ts";
+import type { StackGraph } from "./stack-graph.ts";
 
 /** One stack before and after a change. */
 export interface StackChange extends Omit<StackGraph, "graph"> {

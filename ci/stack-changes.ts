@@ -1,10 +1,14 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { workloadRunType } from "../components/workload/workload-run.ts";
 import { targetProgram } from "../targets/registry.ts";
 import { baseGraphs } from "./base.ts";
 import type { ChangeSet } from "./changes.ts";
-import { type GraphRequest, isSameStack, type StackGraph, stackGraphs } from "./graphs.ts";
+import { type GraphRequest, stackGraphs } from "./graphs.ts";
+import { isPulumiProject } from "./own-programs.ts";
 import type { StackChange } from "./preview.ts";
+import type { StackGraph } from "./stack-graph.ts";
+import { isSameStack } from "./stack-graph.ts";
 
 /**
  * Renders every stack at the base commit and in the working tree. An invalid experiment yields a stack with an error. A
@@ -22,7 +26,7 @@ export async function stackChanges(
   const now = await stackGraphs(project, { ...request, experiments }, old);
   const removed = old.filter(({ experiment }) => now.every((one) => one.experiment !== experiment));
   const failed = (one: StackGraph) => old.find(({ experiment, error }) => error && experiment === one.experiment);
-  const changes = now.map((one) => stackChange(base, failed(one) ?? old.find(isSameStack(one)), one));
+  const changes = now.map((one) => stackChange(base, old.find(isSameStack(one)) ?? failed(one), one));
   return await Promise.all([...changes, ...removed.map((one) => stackChange(base, one, undefined))]);
 }
 
@@ -36,5 +40,7 @@ async function stackChange(
   const missing = `Nothing to compare with: it cannot be rendered at the base commit ${base.slice(0, 10)}:`;
   const error = now?.error ?? (old?.error && `${missing}\n${old.error}`);
   const { data } = now ?? {};
-  return { stack, experiment, target, before: old?.graph, after: now?.graph, data, error, costPerHour };
+  // Earlier versions also rendered the objects of a run, which no stack has.
+  const before = old?.graph?.filter(({ urn }) => isPulumiProject(experiment) || !urn.includes(workloadRunType));
+  return { stack, experiment, target, before, after: now?.graph, data, error, costPerHour };
 }

@@ -63,3 +63,16 @@ function exampleWithSchemaPath(file: string): string {
   const text = readExample(file).replace(/^# yaml-language-server:.*\n/, "");
   return `# yaml-language-server: $schema=${schema.startsWith(".") ? schema : `./${schema}`}\n${text}`;
 }
+
+/** Returns the program and the stack files of the Pulumi template, for an experiment in the working directory. */
+export function pulumiProject(experiment: string): Map<string, string> {
+  const names = readdirSync(examplePath("pulumi")).filter((name) => name.startsWith("Pulumi."));
+  const adapt = (name: string) =>
+    readExample(`pulumi/${name}`)
+      .replaceAll(/\b[a-z]+\.yaml\b/g, () => experiment)
+      .replace(/^template:.*/ms, "");
+  return new Map([...names, "index.mts"].map((name) => [resolve(name), adapt(name)]));
+}
+
+export const pulumiDependencies = (): Record<string, string> =>
+  JSON.parse(readExample("pulumi/package.json")).dependencies;

@@ -24,6 +24,8 @@ export interface ComponentArgs<Described> {
   readonly telemetry?: TelemetryHandle | undefined;
   /** The objects of the existing deployment. @default the network is new */
   readonly deployed?: Deployed | undefined;
+  /** Returns the data of a user's Secret, by `<namespace>/<name>`. @default it is read from the cluster */
+  readonly secretData?: ((path: string) => pulumi.Output<Record<string, string>> | undefined) | undefined;
 }
 
 /** The outputs of a network component that the workload, the faults and observability depend on. */

@@ -20,9 +20,9 @@ const traits: TargetProgram["traits"] = (options): TargetTraits => ({
 export const eksProgram: TargetProgram = {
   traits,
   costPerHour: stackCost,
-  create: async (settings, names) => {
+  create: async (settings, names, scope) => {
     const { connection } = eksLocationOf(settings);
-    const provider = await managedKubeconfigProvider(connection, withoutProfile);
+    const provider = await managedKubeconfigProvider(connection, scope, withoutProfile);
     // The import is lazy because the Kubernetes client is slow to load.
     const { apiServerAddresses } = await import("../targets/api-server.ts");
     return {

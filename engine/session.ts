@@ -45,3 +45,9 @@ export type Parallelism = number | "auto";
 export interface ParallelOptions {
   readonly parallel?: Parallelism;
 }
+
+/** Returns the session of a program, whose child processes get no interrupt from a terminal. */
+export const sessionOf = (reporter: Reporter, signal = new AbortController().signal): Session => ({
+  reporter,
+  signals: { command: signal, children: signal },
+});

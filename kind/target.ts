@@ -20,11 +20,11 @@ const traits: TargetTraits = {
 export const kindProgram: TargetProgram = {
   traits: () => traits,
   hasFolderVolumes: true,
-  create: async (settings, images) => {
+  create: async (settings, images, scope) => {
     const home = OrreryHome.fromEnvironment();
     return {
       ...traits,
-      provider: await managedKubeconfigProvider(connectionOf(home, kindOptionsOf(settings).cluster)),
+      provider: await managedKubeconfigProvider(connectionOf(home, kindOptionsOf(settings).cluster), scope),
       images: await requireImages({ takesImages: true }, settings, images, home),
     };
   },

@@ -11,6 +11,7 @@ import { pulledReference } from "../targets/images.ts";
 
 export { CeramicNetwork } from "../components/ceramic/ceramic.ts";
 export type { ClusterTarget } from "../components/cluster-target.ts";
+export { CustomNetwork } from "../components/custom/custom.ts";
 export { DhtNetwork } from "../components/dht/dht.ts";
 export { type NamespaceHandle, securedNamespace } from "../components/kubernetes/namespace.ts";
 export { pods, tcp, toDns } from "../components/kubernetes/network-policy.ts";
@@ -30,7 +31,9 @@ export type { NetworkArgs, NetworkHandle } from "../components/network-handle.ts
 export { Observability } from "../components/observability/observability.ts";
 export type { ObservabilityArgs } from "../components/observability/observability-service.ts";
 export { QuorumNetwork } from "../components/quorum/quorum.ts";
-export { Simulation, type SimulationArgs } from "../components/simulation.ts";
+export { Network, type NetworkInputs } from "./pulumi/network.ts";
+export { Run, type RunInputs } from "./pulumi/run.ts";
+export { Simulation, type SimulationArgs } from "./pulumi/simulation.ts";
 
 registerBuiltInCheckers();
 registerBuiltInPresets();

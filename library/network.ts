@@ -8,7 +8,6 @@ import { reportCardRows } from "../analysis/study/report-card.ts";
 import { findConfigFile } from "../components/config-file.ts";
 import { namespaceOf } from "../components/names.ts";
 import { loadConfig } from "../components/system-package.ts";
-import type { Reporter } from "../engine/events.ts";
 import { createReporter } from "../engine/events.ts";
 import { listDeployedPods, podAddress, selectPod, selectPort } from "../engine/network/cluster/deployed-pods.ts";
 import type { Forwarding } from "../engine/network/cluster/forward.ts";
@@ -19,22 +18,15 @@ import { stackName } from "../engine/network/pulumi/find-stack.ts";
 import { storedSettings } from "../engine/network/pulumi/stack-file.ts";
 import { saveSource } from "../engine/run/prepare/stack.ts";
 import { deployNetwork, runOnce } from "../engine/run/run.ts";
-import type { Session } from "../engine/session.ts";
+import { sessionOf } from "../engine/session.ts";
 import { runOrResumeStudy } from "../engine/studies/run-or-resume.ts";
 import { fileInputError, formatProblem, messageOf } from "../schema/errors.ts";
-import { stringifyExactJson } from "../schema/files/exact-numbers.ts";
-import type { Changes, LoadedExperiment } from "../schema/load.ts";
-import { experimentLoader, parseExperiment, writtenFormOf } from "../schema/load.ts";
+import type { LoadedExperiment } from "../schema/load.ts";
+import { experimentLoader, objectLoader, writtenFormOf } from "../schema/load.ts";
 import { loadCheck } from "../schema/study/load.ts";
 import { disableGlobalProxy } from "../toolchain/proxy.ts";
-import type {
-  CheckOptions,
-  CheckResult,
-  DeployOptions,
-  ExperimentSource,
-  Network,
-  RunChanges,
-} from "./network-types.ts";
+import type { CheckOptions, CheckResult, DeployOptions, ExperimentSource, Network } from "./network-types.ts";
+import { fieldsOfRun, overridesOf } from "./overrides.ts";
 
 export async function deployTemporaryNetwork(source: ExperimentSource, given: DeployOptions): Promise<Network> {
   const { files, options, reporter } = await readInputs(source, given);
@@ -90,7 +82,7 @@ export async function deployTemporaryNetwork(source: ExperimentSource, given: De
       inOrder(async () => {
         session.signals.command.throwIfAborted();
         const { summary, folder, reports } = await runOnce(
-          load({ ...options.set, ...overridesOf(changes) }),
+          load({ ...options.set, ...overridesOf(fieldsOfRun(changes)) }),
           owned,
           locks,
           session,
@@ -132,21 +124,5 @@ async function readInputs(source: ExperimentSource, { onEvent, ...options }: Dep
 async function filesOf(source: ExperimentSource): Promise<Pick<LoadedExperiment, "files" | "changes">> {
   if (typeof source === "string") return { files: [source], changes: {} };
   if ("source" in source) return source;
-  const parsed = parseExperiment(stringifyExactJson(writtenFormOf(source), 2), "experiment");
-  return { files: [await saveSource(parsed)], changes: {} };
+  return { files: [await saveSource(objectLoader(writtenFormOf(source))({}))], changes: {} };
 }
-
-function overridesOf({ workload = {}, ...others }: RunChanges): Changes {
-  const fields = [
-    ...Object.entries(others),
-    ...Object.entries(workload).map(([key, value]) => [`workload.${key}`, value]),
-  ];
-  return Object.fromEntries(
-    fields.flatMap(([path, value]) => (value === undefined ? [] : [[path, stringifyExactJson(value)]])),
-  );
-}
-
-const sessionOf = (reporter: Reporter, signal = new AbortController().signal): Session => ({
-  reporter,
-  signals: { command: signal, children: signal },
-});

@@ -23,7 +23,7 @@ const traits: TargetTraits = {
 /** The Pulumi side of the `local` target, for this machine's embedded cluster. */
 export const localProgram: TargetProgram = {
   traits: () => traits,
-  create: async (settings, images): Promise<ClusterTarget> => {
+  create: async (settings, images, scope): Promise<ClusterTarget> => {
     const home = OrreryHome.fromEnvironment();
     const cluster = await awaitClusterStatus(home);
     // A preview changes nothing, so it is also allowed on a cluster that an earlier Orrery version started.
@@ -35,7 +35,7 @@ export const localProgram: TargetProgram = {
     }
     return {
       ...traits,
-      provider: clusterProvider(cluster.context, cluster.kubeconfigPath),
+      provider: clusterProvider(cluster.context, cluster.kubeconfigPath, scope),
       images: await requireImages({ takesImages: true }, settings, images, home),
     };
   },

@@ -16,9 +16,9 @@ const traits: TargetTraits = {
 export const minikubeProgram: TargetProgram = {
   traits: () => traits,
   hasFolderVolumes: true,
-  create: async ({ context = "orrery", ...settings }, images) => ({
+  create: async ({ context = "orrery", ...settings }, images, scope) => ({
     ...traits,
-    provider: await checkedProvider(context),
+    provider: await checkedProvider(context, scope),
     ...(await queryClusterTraits(context)),
     images: await requireImages({ takesImages: true }, settings, images),
   }),

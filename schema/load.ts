@@ -4,8 +4,10 @@ import { parseOptions, parsePath, pathText, zodErrorToProblems } from "./advice/
 import { fileInputError, InputError, type Problem } from "./errors.ts";
 import { type Experiment, schemaFor, type WrittenExperiment } from "./experiment.ts";
 import { crossFieldProblems, experimentWarnings } from "./experiment-problems.ts";
+import { stringifyExactJson } from "./files/exact-numbers.ts";
 import { documentsIn, readSource, type Source } from "./files/experiment-sources.ts";
 import { checkNestingDepth, parseYaml } from "./files/parse-yaml.ts";
+import { withoutOutputs } from "./files/pending-values.ts";
 import { preserveScalarSource } from "./files/preserve-scalars.ts";
 import { type Locate, withSourceLocation } from "./files/source-positions.ts";
 import { withoutExtensionKeys, type YamlDocument } from "./files/yaml-documents.ts";
@@ -54,12 +56,27 @@ export async function loadExperiment(
 }
 
 /** Reads the files of an experiment once, and returns a function that resolves them with different overrides. */
-export async function experimentLoader(
-  files: string | readonly string[],
-): Promise<(changes: Changes) => LoadedExperiment> {
+export async function experimentLoader(files: string | readonly string[]): Promise<ExperimentLoader> {
   const sources = await Promise.all([files].flat().map((file) => readSource(file)));
-  return (changes) => readExperiment(sources, changes);
+  return (changes, options) => {
+    const loaded = readExperiment(sources, changes, options);
+    loadedForms.set(loaded.experiment, loaded);
+    return loaded;
+  };
 }
+
+export type ExperimentLoader = (changes: Changes, options?: ParseOptions) => LoadedExperiment;
+
+/** Returns the loader of an experiment that is written as an object. Its paths are relative to the working directory. */
+export function objectLoader(written: unknown): ExperimentLoader {
+  const source = { file: "experiment", text: `${stringifyExactJson(written, 2)}\n`, generated: true };
+  return (changes, options) => readExperiment([source], changes, options);
+}
+
+const loadedForms = new WeakMap<Experiment, LoadedExperiment>();
+
+/** Returns the source of an experiment that was read from a file. */
+export const loadedFormOf = (experiment: Experiment): LoadedExperiment | undefined => loadedForms.get(experiment);
 
 /** Parses the experiment files from a stack's configuration: one path, or a JSON array of paths. */
 export const experimentFiles = (text = ""): string[] =>
@@ -103,7 +120,7 @@ export const writtenFormOf = (experiment: object): object => writtenForms.get(ex
 
 /** Checks and resolves an experiment written as a TypeScript object. */
 export function defineExperiment(written: WrittenExperiment): Experiment {
-  const { experiment } = resolveExperiment(written, () => undefined);
+  const { experiment } = resolveExperiment(withoutOutputs(written), () => undefined);
   writtenForms.set(experiment, written);
   return experiment;
 }

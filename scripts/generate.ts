@@ -3,6 +3,7 @@ import { resultsReference } from "../analysis/sql/results-reference.ts";
 import { registerBuiltInCheckers } from "../checkers/index.ts";
 import { registerBuiltInPresets } from "../presets/index.ts";
 import { experimentJsonSchema } from "../schema/json-schema.ts";
+import { componentFiles } from "./component-types.ts";
 import { fieldPages } from "./field-pages.ts";
 import { compileContract } from "./solidity.ts";
 
@@ -13,6 +14,7 @@ registerBuiltInPresets();
 const generated = new Map([
   ["schema/experiment.schema.json", `${JSON.stringify(experimentJsonSchema(), null, 2)}\n`],
   ...fieldPages(),
+  ...componentFiles(),
   ["docs/reference/results-reference.md", resultsReference()],
   ["nodes/racecourse/contracts/Racecourse.json", await compileContract("nodes/racecourse/contracts/Racecourse.sol")],
   ["presets/evm/contracts/Storage.json", await compileContract("presets/evm/contracts/Storage.sol")],

@@ -3,10 +3,12 @@ import * as pulumi from "@pulumi/pulumi";
 import { registerBuiltInCheckers } from "../checkers/index.ts";
 import { findConfigFile } from "../components/config-file.ts";
 import { loadConfig } from "../components/system-package.ts";
+import { JudgedSimulation } from "../library/pulumi/simulation.ts";
 import { registerBuiltInPresets } from "../presets/index.ts";
-import { EnvironmentError, InputError } from "../schema/errors.ts";
+import { EnvironmentError } from "../schema/errors.ts";
 import { type Changes, experimentFiles, type LoadedExperiment, loadExperiment } from "../schema/load.ts";
-import { deployExperiment } from "./program.ts";
+import { throwForPulumi } from "./component/async-component.ts";
+import { configuredNetwork } from "./program.ts";
 
 registerBuiltInCheckers();
 registerBuiltInPresets();
@@ -37,10 +39,18 @@ async function readExperiment(): Promise<LoadedExperiment> {
   return loaded;
 }
 
-const outputs = await readExperiment()
-  .then(deployExperiment)
-  .catch((error: unknown) => {
-    throw error instanceof EnvironmentError || error instanceof InputError ? new pulumi.RunError(error.message) : error;
-  });
+const run = config.get("run");
+const loaded = await readExperiment().catch(throwForPulumi);
+const request = await configuredNetwork(loaded).catch(throwForPulumi);
+const simulation = new JudgedSimulation(
+  "simulation",
+  {
+    ...(run !== undefined && { run }),
+    requirePass: config.getBoolean("requirePass") ?? false,
+    results: resolve(project, "results"),
+  },
+  async () => ({ request, loaded }),
+);
 
-export const { namespace, endpoints, members, readyReplicas, conductor } = outputs;
+export const { namespace, endpoints, members, readyReplicas, conductor, urls } = simulation;
+export const { verdict, conclusion, metrics, report } = simulation;

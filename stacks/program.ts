@@ -1,35 +1,43 @@
 import * as pulumi from "@pulumi/pulumi";
 import { isRootSecret } from "../components/kubernetes/identity.ts";
-import { Simulation } from "../components/simulation.ts";
-import { bundleProjectCode } from "../components/systems.ts";
+import { simulationType } from "../components/simulation.ts";
 import { EnvironmentError } from "../schema/errors.ts";
+import { mapLeaves } from "../schema/files/pending-values.ts";
 import type { LoadedExperiment } from "../schema/load.ts";
 import type { TargetSettings } from "../targets/module.ts";
-import type { TargetName } from "../targets/registry.ts";
 import { targetProgram } from "../targets/registry.ts";
-import { prepareInitialData } from "./initial-data.ts";
-import type { TransferOptions } from "./restore/transfer-progress.ts";
-import { kubeConfigOf, planUpdate } from "./stored-data.ts";
-
-/** Outputs of a stack. */
-type Outputs = Pick<Simulation, "namespace" | "endpoints" | "members" | "readyReplicas" | "conductor">;
-
-interface ProgramOptions {
-  /** Deploys only the network, even if a run is configured. */
-  readonly omitsRun?: boolean;
-  /** Does not retain, expand or fill volumes, which are the only changes that the program makes without the engine. */
-  readonly leavesVolumes?: boolean;
-  /** Reports and interrupts the filling of volumes. By default, Pulumi prints the progress. */
-  readonly transfer?: TransferOptions | undefined;
-}
+import { AsyncComponent } from "./component/async-component.ts";
+import type { NetworkRequest } from "./component/declare-network.ts";
+import { declareNetwork } from "./component/declare-network.ts";
+import { NetworkResource } from "./component/network-resource.ts";
 
 /**
- * The Pulumi program. It deploys an experiment to the cluster that the stack's configuration selects. The Orrery CLI
- * calls it in-process with an experiment that is already loaded, and the `pulumi` CLI calls it through stacks/main.ts.
+ * The Pulumi program as the engine calls it, in its own process and with an experiment that is already loaded.
  *
  * @throws InputError or EnvironmentError if the experiment cannot be deployed. In that case nothing is changed.
  */
-export async function deployExperiment(loaded: LoadedExperiment, options: ProgramOptions = {}): Promise<Outputs> {
+export async function deployExperiment(loaded: LoadedExperiment, more: Pick<NetworkRequest, "run" | "transfer">) {
+  const request = { ...(await configuredNetwork(loaded)), ...more };
+  const network = new NetworkResource(simulationType, "simulation", {
+    declare: (parent) => declareNetwork(parent, "simulation", request),
+  });
+  await AsyncComponent.finished(network).catch((error: Error) =>
+    Promise.reject(error instanceof pulumi.RunError ? (error.cause ?? error) : error),
+  );
+  const { namespace, endpoints, members, readyReplicas, conductor, urls } = network;
+  return { namespace, endpoints, members, readyReplicas, conductor, urls };
+}
+
+/** Returns the settings that select a cluster in the stack's configuration. */
+export function configuredSettings(): TargetSettings {
+  const config = new pulumi.Config("orrery");
+  const context = config.get("context");
+  const texts = (key: string) => mapLeaves(config.getObject(key) ?? {}, String) as Record<string, string>;
+  return { ...(context === undefined ? {} : { context }), images: texts("images"), options: texts("options") };
+}
+
+/** Describes an experiment's network on the cluster that the stack's configuration selects. */
+export async function configuredNetwork(loaded: LoadedExperiment): Promise<NetworkRequest> {
   requireKnownKeys();
   const config = new pulumi.Config("orrery");
   const rootSecret = config.requireSecret("rootSecret").apply((secret) => {
@@ -38,36 +46,18 @@ export async function deployExperiment(loaded: LoadedExperiment, options: Progra
     }
     return secret;
   });
-  const [run, context, expires] = ["run", "context", "expires"].map((key) => config.get(key));
-  const settings: TargetSettings = {
-    ...(context === undefined ? {} : { context }),
-    images: config.getObject<Record<string, string>>("images") ?? {},
-    options: config.getObject<Record<string, string>>("options") ?? {},
-  };
+  const expires = config.get("expires");
+  const settings = configuredSettings();
   const program = await targetProgram(config.get("target") ?? "local");
-  const traits = program.traits(settings.options);
-  const { plan, prepare } = await planUpdate(loaded, traits, settings);
-  const projectCode = await bundleProjectCode(plan.experiment);
-  const connect = () => kubeConfigOf(traits.name as TargetName, settings);
-  const fillVolumes = options.leavesVolumes
-    ? async () => undefined
-    : await prepareInitialData(plan, connect, options.transfer);
-  const target = await program.create(settings, plan.images);
-  const keepsSizes = pulumi.runtime.isDryRun();
-  if (!keepsSizes && !options.leavesVolumes) await prepare();
-  const { namespace, endpoints, members, readyReplicas, conductor } = new Simulation("simulation", {
-    experiment: plan.experiment,
-    target,
+  return {
+    loaded,
     rootSecret,
-    deployed: { ...plan.deployed, keepsSizes },
-    fillVolumes,
-    ...projectCode,
-    ...(run === undefined || options.omitsRun ? {} : { run }),
+    traits: program.traits(settings.options),
+    createTarget: ({ images }) => program.create(settings, images),
     // An expiry time in the past is ignored. Otherwise `orrery gc` would immediately delete a network deployed with the
     // `pulumi` CLI.
     ...(expires === undefined || Date.parse(expires) < Date.now() ? {} : { expires }),
-  });
-  return { namespace, endpoints, members, readyReplicas, conductor };
+  };
 }
 
 /** @throws EnvironmentError for unknown `orrery:` configuration keys, which would have no effect */
@@ -81,6 +71,7 @@ function requireKnownKeys(): void {
     "options",
     "rootSecret",
     "run",
+    "requirePass",
     "expires",
     "activeRun",
     "createdBy",

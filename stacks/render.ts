@@ -44,6 +44,7 @@ export async function render(
 
 /** The responses of the engine and the providers to a rendered program. */
 interface Mocks {
+  readonly project?: string;
   readonly stack: string;
   readonly isPreview: boolean;
   /** Returns the state of a resource. The arguments have an `id` if the program only reads the resource. */
@@ -85,7 +86,7 @@ async function registerResources(build: () => void | Promise<void>, mocks: Mocks
         throw new Error(`render: the program calls ${args.token}, which only a provider can answer`);
       },
     },
-    "orrery",
+    mocks.project ?? "orrery",
     mocks.stack,
     mocks.isPreview,
     "organization",

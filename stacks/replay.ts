@@ -30,10 +30,11 @@ export interface Replay {
  */
 export async function replayProgram(loaded: LoadedExperiment, stack: RecordedStack): Promise<Replay> {
   const recorded = new Map(stack.resources.map((resource) => [resourceKey(resource), resource]));
+  const run = stack.config["orrery:run"];
   const reads: { type: string; name: string; id: string }[] = [];
   const program = async () => {
     pulumi.runtime.setAllConfig({ ...stack.config }, ["orrery:rootSecret"]);
-    await replayedState.run(stack.resources, () => deployExperiment(loaded, { leavesVolumes: true }));
+    await replayedState.run(stack.resources, () => deployExperiment(loaded, run === undefined ? {} : { run }));
   };
   const resources = await renderWith(program, {
     stack: stack.name,

@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { ClusterTarget } from "../components/cluster-target.ts";
 import { ConfigError } from "../components/kubernetes/config-error.ts";
 import type { Deployed } from "../components/kubernetes/deployed.ts";
-import { Simulation } from "../components/simulation.ts";
+import { declareSimulation, simulationType } from "../components/simulation.ts";
 import { bundleProjectCode } from "../components/systems.ts";
 import { InputError } from "../schema/errors.ts";
 import type { Experiment } from "../schema/experiment.ts";
@@ -25,7 +25,7 @@ export function sampleTarget(overrides: Partial<ClusterTarget> = {}): ClusterTar
 /**
  * A placeholder for a stack's root secret. Resources rendered with it are for inspection only and must not be deployed.
  */
-const sampleSecret = "5e".repeat(32);
+export const sampleSecret = "5e".repeat(32);
 
 /** Settings of {@link sampleGraph}. */
 export interface SampleSettings {
@@ -38,7 +38,7 @@ export interface SampleSettings {
 }
 
 /** Returns placeholder contents for a user-provided Secret, as {@link sampleSecret} does for the root secret. */
-const mockExistingResource = (type: string): Record<string, unknown> =>
+export const mockExistingResource = (type: string): Record<string, unknown> =>
   type === "kubernetes:core/v1:Secret" ? { data: { sample: Buffer.from(sampleSecret).toString("base64") } } : {};
 
 /**
@@ -50,7 +50,7 @@ export async function sampleGraph(experiment: Experiment, settings: SampleSettin
   const projectCode = await bundleProjectCode(experiment);
   const graph = render(
     () => {
-      new Simulation("simulation", {
+      declareSimulation(new pulumi.ComponentResource(simulationType, "simulation"), "simulation", {
         experiment,
         target: sampleTarget(settings.target),
         rootSecret: pulumi.secret(settings.rootSecret ?? sampleSecret),

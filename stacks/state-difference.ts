@@ -77,7 +77,7 @@ function exactQuantity(text: string): bigint | string {
   return BigInt(digits) * (text.endsWith("m") ? 1n : 1000n) * (binary ? 1024n : 1000n) ** power;
 }
 
-function withoutPath(fields: Fields, path: string): Fields {
+export function withoutPath(fields: Fields, path: string): Fields {
   const [first = "", ...rest] = path.split(".");
   const { [first]: value, ...others } = fields;
   if (rest.length === 0 || value === undefined) return others;

@@ -7,6 +7,7 @@ import type { Experiment } from "../schema/experiment.ts";
 import type { Footprint } from "../schema/results/preview.ts";
 import type { Check } from "../toolchain/doctor.ts";
 import type { Progress } from "../toolchain/progress.ts";
+import type { ProviderScope } from "./providers.ts";
 
 export type { TargetTraits };
 
@@ -49,7 +50,11 @@ export interface TargetProgram {
    * @param images The names of the images that the deployment needs
    * @throws EnvironmentError with the command to run if the cluster is unavailable
    */
-  readonly create: (settings: TargetSettings, images: readonly string[]) => Promise<ClusterTarget>;
+  readonly create: (
+    settings: TargetSettings,
+    images: readonly string[],
+    scope?: ProviderScope,
+  ) => Promise<ClusterTarget>;
 }
 
 /** The experiment and images to deploy. */

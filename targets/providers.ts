@@ -8,7 +8,7 @@ import { EnvironmentError } from "../schema/errors.ts";
 import { defaultKubeconfig } from "./kubeconfig.ts";
 import type { StackLocation } from "./stack-location.ts";
 
-const providerSettings = {
+export const providerSettings = {
   /**
    * Updates ConfigMaps in place, so that a longer peer list replaces no resources. Pull request previews rely on this
    * (ci/force-new.ts).
@@ -18,9 +18,20 @@ const providerSettings = {
   upsertExistingObjects: true,
 } as const;
 
+/** Distinguishes the providers of several networks in one program. */
+export interface ProviderScope {
+  readonly name: string;
+  readonly namespace: string;
+  readonly parent: pulumi.Resource;
+}
+
 /** Creates the Pulumi Kubernetes provider for a cluster. */
-export function clusterProvider(context: string, kubeconfig: string): k8s.Provider {
-  return new k8s.Provider("cluster", { kubeconfig, context, ...providerSettings });
+export function clusterProvider(context: string, kubeconfig: string, scope?: ProviderScope): k8s.Provider {
+  return new k8s.Provider(
+    scope?.name ?? "cluster",
+    { kubeconfig, context, ...providerSettings },
+    scope && { parent: scope.parent },
+  );
 }
 
 /**
@@ -32,15 +43,16 @@ export function clusterProvider(context: string, kubeconfig: string): k8s.Provid
  */
 export async function checkedProvider(
   context: string,
+  scope?: ProviderScope,
   kubeconfig: string = defaultKubeconfig(),
 ): Promise<k8s.Provider> {
-  const place = await stackLocationInState();
+  const place = await stackLocationInState(scope);
   if (place !== undefined && !(place.access.kubeconfig === kubeconfig && place.access.context === context)) {
     // The import is lazy because the Kubernetes client is slow to load.
     const { requireSameCluster } = await import("./stack-location.ts");
     await requireSameCluster(place, { kubeconfig, context });
   }
-  return clusterProvider(context, kubeconfig);
+  return clusterProvider(context, kubeconfig, scope);
 }
 
 /** Queries a context's cluster for the properties that cannot be derived from the settings. */
@@ -59,15 +71,18 @@ const stackLocationSchema = z.object({
 });
 
 /** Returns the cluster and namespace of this stack, according to its Pulumi state. */
-async function stackLocationInState(): Promise<StackLocation | undefined> {
-  const resources = await resourcesInState();
+async function stackLocationInState(scope?: ProviderScope): Promise<StackLocation | undefined> {
+  const resources = (await resourcesInState()).filter(
+    ({ name, outputs }) =>
+      scope === undefined || name === scope.name || Object(outputs).metadata?.name === scope.namespace,
+  );
   const outputsOf = (type: string) => resources.find((resource) => resource.type === type)?.outputs;
   const [namespace, access] = ["kubernetes:core/v1:Namespace", "pulumi:providers:kubernetes"].map(outputsOf);
   const { data } = stackLocationSchema.safeParse({ namespace, access });
   return data && { stack: pulumi.getStack(), namespace: data.namespace.metadata, access: data.access };
 }
 
-type StateResources = readonly { readonly type: string; readonly outputs?: unknown }[];
+export type StateResources = readonly { readonly type: string; readonly name: string; readonly outputs?: unknown }[];
 
 /** The state of the stack for a program that runs without the engine. */
 export const replayedState = new AsyncLocalStorage<StateResources>();
@@ -83,10 +98,17 @@ const stateSchema = z.object({
 export async function resourcesInState(): Promise<StateResources> {
   const replayed = replayedState.getStore();
   if (replayed !== undefined) return replayed;
+  if (isMocked()) return [];
   const stackName = [pulumi.getOrganization(), pulumi.getProject(), pulumi.getStack()].join("/");
   const state = await pulumi.runtime.invoke("pulumi:pulumi:readStackResourceOutputs", { stackName });
-  return Object.values(stateSchema.parse(state).outputs);
+  return Object.entries(stateSchema.parse(state).outputs).map(([urn, one]) => ({
+    ...one,
+    name: urn.split("::")[3] ?? "",
+  }));
 }
+
+/** Returns true in a unit test and while a program is rendered. It then has neither an engine nor a cluster. */
+export const isMocked = (): boolean => "mocks" in Object(pulumi.runtime.getMonitor());
 
 /**
  * Creates the provider for a cluster whose kubeconfig is managed by the Orrery CLI.
@@ -97,6 +119,7 @@ export async function resourcesInState(): Promise<StateResources> {
  */
 export async function managedKubeconfigProvider(
   { name, kubeconfig, context }: TargetConnection,
+  scope?: ProviderScope,
   toState?: (text: string) => string,
 ): Promise<k8s.Provider> {
   const text = await readFile(kubeconfig, "utf8").catch((error: unknown) => {
@@ -106,8 +129,9 @@ export async function managedKubeconfigProvider(
       { cause: error },
     );
   });
-  return await checkedProvider(context, toState?.(text) ?? kubeconfig);
+  return await checkedProvider(context, scope, toState?.(text) ?? kubeconfig);
 }
 
 /** Creates the provider for the cluster in which this program runs as a pod. */
-export const inClusterProvider = (): k8s.Provider => new k8s.Provider("cluster", providerSettings);
+export const inClusterProvider = (scope?: ProviderScope): k8s.Provider =>
+  new k8s.Provider(scope?.name ?? "cluster", providerSettings, scope && { parent: scope.parent });

@@ -187,7 +187,13 @@ export const suites = {
     onlyIfChanged: true,
     include: e2e("package"),
     setup: ["cluster"],
-    covers: ["library", "examples/own-{program,system}", "scripts/prepare.js", "package.json", "tsconfig.package.json"],
+    covers: [
+      "library",
+      "examples/{own-program,own-system,pulumi}",
+      "scripts/prepare.js",
+      "package.json",
+      "tsconfig.package.json",
+    ],
   },
   browser: {
     level: "ci",
@@ -320,6 +326,13 @@ export const suites = {
   },
   /** Changes by hand, collection from another machine, a resumed sweep, and data outside the volume. */
   ownership: { level: "all", include: e2e("ownership"), setup: ["cluster"], covers: ["engine/{network,save}"] },
+  /** The components in a user's own program, with plain `pulumi`. */
+  pulumi: {
+    level: "all",
+    include: e2e("pulumi"),
+    setup: ["cluster"],
+    covers: ["library/pulumi", "stacks", "examples/pulumi", "bin"],
+  },
   /** Runs and searches in which the user's connector throws, or a driver is killed. */
   "driver-failures": {
     level: "all",

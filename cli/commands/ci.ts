@@ -7,6 +7,7 @@ import { engineChanges } from "../../ci/engine.ts";
 import { withKubernetesPlugin } from "../../ci/force-new.ts";
 import { stackGraphs } from "../../ci/graphs.ts";
 import { previewMarkdown } from "../../ci/markdown.ts";
+import { isPulumiProject, ownProgramsAt } from "../../ci/own-programs.ts";
 import { previewOf, type StackChange } from "../../ci/preview.ts";
 import { postPreview } from "../../ci/pull-request-comment.ts";
 import { stackChanges } from "../../ci/stack-changes.ts";
@@ -71,7 +72,10 @@ const run = targetCommand("run")
 
 const preview = targetCommand("preview")
   .description("diff each stack against the base commit, on all targets or the selected one; needs no credentials")
-  .argument("[experiments...]", "experiment files (default: all in examples/)")
+  .argument(
+    "[experiments...]",
+    "experiment files or Pulumi.yaml files (default: all in examples/, and your own programs)",
+  )
   .requiredOption("-b, --base <ref>", "base branch, tag or commit")
   .option("--engine", "run `pulumi preview` against the selected target's cluster instead")
   .option("-o, --output <folder>", "output folder for preview.json and preview.md")
@@ -79,7 +83,10 @@ const preview = targetCommand("preview")
   .action(async (files: string[], options: PreviewOptions) => {
     const session = openSession(options);
     const changes = await changesSince(folder, options.base);
-    const experiments = files.length > 0 ? files.map(toRelativePath) : await defaultExperiments(changes.base);
+    const experiments =
+      files.length > 0
+        ? files.map(toRelativePath)
+        : [...(await defaultExperiments(changes.base)), ...(await ownPrograms(changes.base))];
     const isSingleTarget = options.target !== undefined || options.context !== undefined || options.engine === true;
     const targets = isSingleTarget ? [targetName(options)] : targetNames;
     const isOrreryCheckout = folder === sourceRoot;
@@ -129,7 +136,7 @@ async function previewWithEngine(
   const previewed: StackChange[] = [];
   for (const change of rendered) {
     const file = join(folder, change.experiment);
-    const loaded = change.after && (await loadExperiment(file));
+    const loaded = isPulumiProject(file) ? undefined : change.after && (await loadExperiment(file));
     const name = loaded?.experiment.name;
     const stack = name && (await openStack(stackName(name, options), session));
     if (!stack) {
@@ -199,6 +206,12 @@ async function defaultExperiments(base: string): Promise<string[]> {
   const files = new Set([...now, ...(await filesAt(folder, base, "examples"))]);
   const studies = await Promise.all([base, "HEAD"].map((commit) => experimentsAt(folder, commit, studySchemaVersion)));
   return [...files].filter((name) => /\.(ya?ml|ts)$/.test(name) && !studies.flat().includes(name));
+}
+
+/** The programs in Orrery's own repository are examples for an installed package. */
+async function ownPrograms(base: string): Promise<string[]> {
+  const commits = folder === sourceRoot ? [] : [base, "HEAD"];
+  return [...new Set((await Promise.all(commits.map((commit) => ownProgramsAt(folder, commit)))).flat())];
 }
 
 const toRelativePath = (file: string) => relative(folder, resolve(file));

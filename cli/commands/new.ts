@@ -10,11 +10,20 @@ import { fileInputError, InputError } from "../../schema/errors.ts";
 import { isStudy } from "../../schema/study/study.ts";
 import { starterSystem } from "../../schema/systems/index.ts";
 import { isInstalled, sourceRoot } from "../../toolchain/source-root.ts";
-import { type ExampleCopy, exampleCopy, exampleGroups, exampleNames, examplePath } from "../examples.ts";
+import {
+  type ExampleCopy,
+  exampleCopy,
+  exampleGroups,
+  exampleNames,
+  examplePath,
+  pulumiDependencies,
+  pulumiProject,
+} from "../examples.ts";
 import { type CommonOptions, openSession } from "../terminal/session.ts";
 
 interface NewOptions extends CommonOptions {
   readonly workflow?: boolean;
+  readonly pulumi?: boolean;
 }
 
 /** The .gitignore entries for generated files that differ between machines. */
@@ -34,16 +43,20 @@ function examplesHelp(): string {
 
 /** `orrery new [system]`: creates an example experiment or study, and the project files that it needs. */
 export const command = new Command()
-  .argument("[system]", "one of the examples below; with --workflow, also an existing file", starterSystem)
+  .argument("[system]", "one of the examples below; with --workflow or --pulumi, also an existing file", starterSystem)
   .option(
     "--workflow",
     "add GitHub workflows that run a chain's report card and the experiment, and preview pull requests",
+  )
+  .option(
+    "--pulumi",
+    "add a Pulumi program that deploys and runs the experiment, with a stack for each kind of cluster",
   )
   .option("--json", "print the file names as JSON")
   .addHelpText("after", examplesHelp)
   .action(async (system: string, options: NewOptions, { args }: Command) => {
     const { console } = openSession(options);
-    const existing = options.workflow === true ? [system, `${system}.yaml`].find(isExperimentFile) : undefined;
+    const existing = options.workflow || options.pulumi ? [system, `${system}.yaml`].find(isExperimentFile) : undefined;
     if (existing === undefined && !exampleNames.includes(system)) {
       const fix = `Write one of ${exampleNames.join(", ")}.`;
       throw fileInputError("system", `there is no system or example ${JSON.stringify(system)}.`, fix);
@@ -62,20 +75,21 @@ export const command = new Command()
       }
       for (const [file, text] of await workflowFiles(project, tested, chains)) files.set(file, text);
     }
+    if (options.pulumi === true) for (const [file, text] of pulumiProject(experiment)) files.set(file, text);
     requireFilesAbsent([...files.keys()]);
     const manifest = join(project, "package.json");
     const isNew = !existsSync(manifest);
-    if (isNew) files.set(manifest, await createPackageJson(project));
+    if (isNew) files.set(manifest, await createPackageJson(project, options.pulumi ? pulumiDependencies() : {}));
     for (const [file, text] of files) {
       await mkdir(dirname(file), { recursive: true });
       await writeFile(file, text);
     }
     const written = [...files.keys()].map((file) => relative(process.cwd(), file));
     if (await addLines(join(project, ".gitignore"), gitignoreEntries)) written.push(".gitignore");
-    if (await lacksGitSetting(project)) {
-      await addLines(join(project, ".npmrc"), [allowGit]);
-      written.push(".npmrc");
-    }
+    const npmSettings = (await lacksGitSetting(project)) ? [allowGit] : [];
+    // A program cannot import a linked checkout, because only an installed package is compiled.
+    if (options.pulumi === true && isNew && !isInstalled) npmSettings.push("install-links=true");
+    if (await addLines(join(project, ".npmrc"), npmSettings)) written.push(".npmrc");
     if (options.workflow === true) {
       for (const file of chains) console.info(`orrery.yml publishes the report card of ${file}`);
       console.info(`orrery.yml runs ${tested.join(", ")}`);
@@ -83,7 +97,8 @@ export const command = new Command()
     }
     const install = isNew ? "npm install && " : "";
     for (const file of reused) console.info(`${experiment} uses your existing ${file}, which was not overwritten`);
-    console.result(`written: ${written.join(", ")}\n${nextSteps(experiment, install)}`, written);
+    const next = options.pulumi === true ? await pulumiSteps(install) : nextSteps(experiment, install);
+    console.result(`written: ${written.join(", ")}\n${next}`, written);
   });
 
 const isExperimentFile = (file: string): boolean =>
@@ -95,6 +110,15 @@ const isExperimentFile = (file: string): boolean =>
 function nextSteps(file: string, install: string): string {
   if (isStudy(readFileSync(file, "utf8"))) return `run it: ${install}npx orrery study ${file}`;
   return `run it: ${install}npx orrery run ${file} --destroy\nthen get a report card: npx orrery check ${file}`;
+}
+
+async function pulumiSteps(install: string): Promise<string> {
+  const { defaultTarget } = await import("../../engine/run/prepare/target.ts");
+  return [
+    `prepare this shell: ${install}eval "$(npx orrery env)"`,
+    `then run it: pulumi stack init ${defaultTarget().name} && pulumi up`,
+    "to keep your own Pulumi login and secrets provider, use `orrery env --tools`",
+  ].join("\n");
 }
 
 /** @throws InputError if any of the files already exists */
@@ -112,8 +136,8 @@ const parentManifestSchema = z.object({ dependencies: z.object({ orrery: z.strin
  * Returns a package.json that depends on the running copy of Orrery: either its checkout or the source that npx
  * installed it from.
  */
-async function createPackageJson(project: string): Promise<string> {
-  const dependencies = { orrery: await orreryDependencySpecifier(project) };
+async function createPackageJson(project: string, others: Readonly<Record<string, string>>): Promise<string> {
+  const dependencies = { ...others, orrery: await orreryDependencySpecifier(project) };
   return `${JSON.stringify({ private: true, type: "module", dependencies }, null, 2)}\n`;
 }
 

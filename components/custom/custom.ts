@@ -4,10 +4,9 @@ import { versionsOf } from "../../schema/actions/upgrades.ts";
 import type { ExperimentOf } from "../../schema/experiment.ts";
 import type { PlannedUpgrade } from "../../schema/run/spec.ts";
 import { savedNetworkOf } from "../../schema/saved/layout.ts";
-import { memberGroup, variableSecretsIn } from "../../schema/systems/custom-containers.ts";
+import { memberGroup } from "../../schema/systems/custom-containers.ts";
 import { portOf, portsFor } from "../../schema/systems/custom-pods.ts";
 import type { ClusterTarget } from "../cluster-target.ts";
-import { copySecret } from "../kubernetes/copy-secret.ts";
 import { ipRange, pods, tcp, toDns, udp } from "../kubernetes/network-policy.ts";
 import { dataVolume, memberPodOf, spreadOverNodes } from "../kubernetes/pod.ts";
 import { headless, type Program } from "../kubernetes/program.ts";
@@ -39,6 +38,7 @@ import { createSetup, startedConfigMapName, withStartContainer } from "./setup.t
 import { startTimeSource } from "./setup-job.ts";
 import { planSetup } from "./setup-plan.ts";
 import { addressSource, createStableAddresses, formerHostNames, withStableAddresses } from "./stable-addresses.ts";
+import { copyUserSecrets, secretCopies } from "./user-secrets.ts";
 
 /**
  * A network whose members run a user-supplied image, with optional groups of supporting pods.
@@ -57,12 +57,7 @@ export class CustomNetwork extends pulumi.ComponentResource {
     const program = networkProgram(name, "custom", args, this);
     const groups = planGroups(experiment.network, namespace.name, target.images);
     const [members] = groups as [GroupPlan];
-    const secrets = new Map<string, pulumi.Output<string>>();
-    for (const [path, copyName] of secretCopies(experiment)) {
-      const copy = copySecret(path, `${name}-${secrets.size}`, program.metadata(copyName), this);
-      secrets.set(path, copy.metadata.name);
-    }
-    const pullSecret = copyPullSecret(name, experiment.network, program, this);
+    const { secrets, pullSecret, copies, annotations } = copyUserSecrets(name, args, program, this);
     const files = groups.map((group) => createFiles(program, group));
     const setup = planSetup(experiment.network, namespace.name);
     const saved = savedNetworkOf(experiment.network);
@@ -87,7 +82,7 @@ export class CustomNetwork extends pulumi.ComponentResource {
       ...membersPod,
       container: { ...membersPod.container, env: userVariables(env, secrets) },
     });
-    const configuration = [...files, addresses?.variables, accounts?.variables, setupKeys?.secret].flatMap(
+    const configuration = [...copies, ...files, addresses?.variables, accounts?.variables, setupKeys?.secret].flatMap(
       (one) => one ?? [],
     );
     const record =
@@ -98,6 +93,7 @@ export class CustomNetwork extends pulumi.ComponentResource {
     const containers = versions.flatMap((group) => [group, ...group.further, ...group.init]);
     const texts = Object.assign({}, ...containers.map((container) => extractLongValues(container).texts));
     const needed = [
+      ...copies,
       record,
       addresses?.variables,
       accounts?.variables,
@@ -109,7 +105,7 @@ export class CustomNetwork extends pulumi.ComponentResource {
     const sets = groups.map((group, index) => {
       const pod = groupPod(group, { ...references, files: files[index]?.metadata.name ?? "" });
       const started = startsTogether ? withStartContainer(pod, group, groups, setup, target) : pod;
-      return createGroup(program, group, { ...started, ...aliases }, target, { dependsOn });
+      return createGroup(program, group, { ...started, ...aliases }, target, annotations, { dependsOn });
     });
     const started = startsTogether
       ? [program.configMap("started", startedConfigMapName, { started: "" }, { dependsOn: sets })]
@@ -146,22 +142,6 @@ export class CustomNetwork extends pulumi.ComponentResource {
     };
     this.registerOutputs({ endpoints: this.handle.endpoints });
   }
-}
-
-/**
- * Maps the path of each Secret that any version of the pods reads to the name of its copy in the experiment's
- * namespace.
- */
-function secretCopies(experiment: ExperimentOf<"custom">): ReadonlyMap<string, string> {
-  const needed = versionsOf(experiment).flatMap(variableSecretsIn);
-  return new Map([...new Set(needed.map(({ path }) => path))].map((path, index) => [path, `secret-${index}`]));
-}
-
-/** Copies the pull secret, if the network has one, and returns the name of the copy. */
-function copyPullSecret(name: string, { pullSecret }: CustomNetworkSection, program: Program, parent: pulumi.Resource) {
-  if (pullSecret === undefined) return undefined;
-  const type = "kubernetes.io/dockerconfigjson";
-  return copySecret(pullSecret, `${name}-pull`, program.metadata("pull-secret"), parent, type).metadata.name;
 }
 
 /**
@@ -214,6 +194,7 @@ function createGroup(
   group: GroupPlan,
   { container, further, initContainers, ...spec }: GroupPod,
   target: ClusterTarget,
+  ofSecrets: Readonly<Record<string, pulumi.Output<string>>>,
   opts?: pulumi.CustomResourceOptions,
 ): k8s.apps.v1.StatefulSet {
   const { set, volume } = group;
@@ -225,6 +206,11 @@ function createGroup(
     containers: [container, ...further],
   };
   const ports = servicePortsOf(group);
+  // Running pods do not see updated files, so this hash restarts them when a file changes.
+  const annotations = {
+    ...ofSecrets,
+    ...(filesOfGroup(group).length > 0 && { "orrery.dev/configuration": filesHashOf(group) }),
+  };
   const members = program.members(
     set,
     set,
@@ -233,8 +219,7 @@ function createGroup(
       replicas: group.replicas,
       volumes: volume === undefined ? [] : [{ name: dataVolume, size: volume.size, storageClass: target.storageClass }],
       pod: memberPodOf(pod, target),
-      // Running pods do not see updated files, so this hash restarts them when a file changes.
-      ...(filesOfGroup(group).length > 0 && { annotations: { "orrery.dev/configuration": filesHashOf(group) } }),
+      ...(Object.keys(annotations).length > 0 && { annotations }),
     },
     opts,
   );

@@ -1,5 +1,6 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
+import type { NetworkArgs } from "../network-handle.ts";
 
 /**
  * Copies a user's Secret into the experiment's namespace, because pods cannot read Secrets from other namespaces.
@@ -12,10 +13,10 @@ export function copySecret(
   path: string,
   name: string,
   metadata: k8s.types.input.meta.v1.ObjectMeta,
-  parent: pulumi.Resource,
+  { parent, secretData }: { readonly parent: pulumi.Resource } & Pick<NetworkArgs, "secretData">,
   type?: string,
-): k8s.core.v1.Secret {
-  const { data } = k8s.core.v1.Secret.get(`${name}-users-secret`, path, { parent });
+) {
+  const data = secretData?.(path) ?? k8s.core.v1.Secret.get(`${name}-users-secret`, path, { parent }).data;
   const args = { metadata, ...(type !== undefined && { type }), data: pulumi.secret(data) };
-  return new k8s.core.v1.Secret(`${name}-secret`, args, { parent });
+  return { copy: new k8s.core.v1.Secret(`${name}-secret`, args, { parent }), data };
 }

@@ -78,17 +78,17 @@ export function createNetworkPolicy(
   traffic: PodTraffic,
   opts: pulumi.CustomResourceOptions,
 ): k8s.networking.v1.NetworkPolicy {
-  return new k8s.networking.v1.NetworkPolicy(
-    name,
-    {
-      metadata: { namespace: traffic.namespace, labels: traffic.labels },
-      spec: {
-        podSelector: { matchLabels: traffic.selector },
-        policyTypes: ["Ingress", "Egress"],
-        ingress: traffic.ingress.map(({ from, ...rule }) => (matchesAllAddresses(from) ? rule : { ...rule, from })),
-        egress: traffic.egress.map(({ to, ...rule }) => (matchesAllAddresses(to) ? rule : { ...rule, to })),
-      },
+  return new k8s.networking.v1.NetworkPolicy(name, networkPolicyOf(traffic), opts);
+}
+
+export function networkPolicyOf(traffic: PodTraffic): k8s.networking.v1.NetworkPolicyArgs {
+  return {
+    metadata: { namespace: traffic.namespace, labels: traffic.labels },
+    spec: {
+      podSelector: { matchLabels: traffic.selector },
+      policyTypes: ["Ingress", "Egress"],
+      ingress: traffic.ingress.map(({ from, ...rule }) => (matchesAllAddresses(from) ? rule : { ...rule, from })),
+      egress: traffic.egress.map(({ to, ...rule }) => (matchesAllAddresses(to) ? rule : { ...rule, to })),
     },
-    opts,
-  );
+  };
 }

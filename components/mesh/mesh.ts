@@ -50,7 +50,9 @@ export class MeshNetwork extends pulumi.ComponentResource {
     const host = (service: string) => `${service}.${namespace.name}.svc.cluster.local`;
     const headlessPorts = { ...headless, ports: servicePorts(ports) };
     const secret =
-      network.secret === undefined ? undefined : copySecret(network.secret, name, peers.metadata("mesh-secret"), this);
+      network.secret === undefined
+        ? undefined
+        : copySecret(network.secret, name, peers.metadata("mesh-secret"), { ...args, parent: this }).copy;
     const mounts = secret && { volumeMounts: readOnlyMounts({ secret: "/etc/mesh" }) };
     const volumes = secret && { volumes: [secretVolume("secret", secret.metadata.name)] };
     const container = (role: string, environment: Readonly<Record<string, string>>) => ({

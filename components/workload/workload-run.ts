@@ -5,7 +5,7 @@ import type { Experiment } from "../../schema/experiment.ts";
 import type { ClusterTarget } from "../cluster-target.ts";
 import { ConfigError } from "../kubernetes/config-error.ts";
 import type { NamespaceHandle } from "../kubernetes/namespace.ts";
-import { pods, tcp, toDns } from "../kubernetes/network-policy.ts";
+import { networkPolicyOf, pods, tcp, toDns } from "../kubernetes/network-policy.ts";
 import {
   containerOf,
   nodeNameVariable,
@@ -16,6 +16,7 @@ import {
   secretVolume,
 } from "../kubernetes/pod.ts";
 import { Program } from "../kubernetes/program.ts";
+import { applyScheduling } from "../kubernetes/scheduling.ts";
 import { conductorPort, credentialsPath } from "../names.ts";
 import type { NetworkHandle } from "../network-handle.ts";
 import { type TelemetryHandle, telemetryVariables, toCollector } from "../telemetry.ts";
@@ -76,57 +77,69 @@ export class WorkloadRun extends pulumi.ComponentResource {
         "Use 1 to 48 lower-case letters, digits and dashes.",
       );
     }
-    const owner = { instance: args.experiment.name, name: "driver", component: "workload" };
-    const program = new Program({ name, owner, run: args.run, namespace: args.namespace, opts: { parent: this } });
-    const spec = new k8s.core.v1.ConfigMap(
-      `${name}-spec`,
-      {
-        metadata: program.metadata(`run-${args.run}`),
-        immutable: true,
-        data: { "spec.json": specDocument(args), ...args.checkers },
-      },
-      { parent: this },
-    );
-    const token = new k8s.core.v1.Secret(
-      `${name}-token`,
-      {
-        metadata: program.metadata(`run-${args.run}-token`),
-        immutable: true,
-        stringData: { token: pulumi.secret(args.conductor.key.apply((key) => runToken(key, args.run))) },
-      },
-      { parent: this },
-    );
-    const { podSelector, servicePorts, database } = args.network;
-    const policy = program.allow("traffic", {
-      ingress: [],
-      egress: [
-        toDns,
-        { to: [pods(podSelector)], ports: tcp(...servicePorts) },
-        ...(database === undefined ? [] : [{ to: [pods(database.selector)], ports: tcp(database.port) }]),
-        { to: [pods(conductorSelector(args.experiment.name))], ports: tcp(conductorPort) },
-        ...toCollector(args.watching.telemetry),
-      ],
-    });
+    const inputs = workloadInputs(args);
+    const spec = new k8s.core.v1.ConfigMap(`${name}-spec`, inputs.spec, { parent: this });
+    const token = new k8s.core.v1.Secret(`${name}-token`, inputs.token, { parent: this });
+    const policy = new k8s.networking.v1.NetworkPolicy(`${name}-traffic`, inputs.policy, { parent: this });
     const deadline = runDeadlineSeconds(args.experiment);
-    new k8s.batch.v1.Job(
-      `${name}-driver`,
-      { metadata: program.metadata(`run-${args.run}`), spec: jobSpec(args, program, deadline, { spec, token }) },
-      {
-        parent: this,
-        dependsOn: [
-          policy,
-          ...args.network.ready,
-          args.conductor.ready,
-          ...(args.linkAgents?.ready ?? []),
-          ...(args.memberAgents?.ready ?? []),
-          ...args.watching.ready,
-        ],
-        customTimeouts: { create: `${deadline + 60}s` },
-        deleteBeforeReplace: true, // Drivers of an earlier run may still be running and would write the same keys.
-      },
-    );
+    new k8s.batch.v1.Job(`${name}-driver`, inputs.jobWith({ spec, token }), {
+      parent: this,
+      dependsOn: [
+        policy,
+        ...args.network.ready,
+        args.conductor.ready,
+        ...(args.linkAgents?.ready ?? []),
+        ...(args.memberAgents?.ready ?? []),
+        ...args.watching.ready,
+      ],
+      customTimeouts: { create: `${deadline + 60}s` },
+      deleteBeforeReplace: true, // Drivers of an earlier run may still be running and would write the same keys.
+    });
     this.registerOutputs({ run: args.run });
   }
+}
+
+function workloadInputs(args: WorkloadRunArgs) {
+  const { experiment, run, namespace } = args;
+  const owner = { instance: experiment.name, name: "driver", component: "workload" };
+  const program = new Program({ name: "run", owner, run, namespace, opts: {} });
+  const metadata = program.metadata(`run-${run}`);
+  const { podSelector, servicePorts, database } = args.network;
+  const egress = [
+    toDns,
+    { to: [pods(podSelector)], ports: tcp(...servicePorts) },
+    ...(database === undefined ? [] : [{ to: [pods(database.selector)], ports: tcp(database.port) }]),
+    { to: [pods(conductorSelector(experiment.name))], ports: tcp(conductorPort) },
+    ...toCollector(args.watching.telemetry),
+  ];
+  const token = pulumi.secret(args.conductor.key.apply((key) => runToken(key, run)));
+  return {
+    spec: { metadata, immutable: true, data: { "spec.json": specDocument(args), ...args.checkers } },
+    token: { metadata: program.metadata(`run-${run}-token`), immutable: true, stringData: { token } },
+    policy: networkPolicyOf({ ...metadata, selector: program.selector, ingress: [], egress }),
+    jobWith: (objects: RunObjects) => ({
+      metadata,
+      spec: jobSpec(args, program, runDeadlineSeconds(experiment), objects),
+    }),
+  };
+}
+
+/** Returns the objects of a {@link WorkloadRun}, for a caller that creates them without Pulumi. */
+export function workloadObjects(args: WorkloadRunArgs): pulumi.Output<object[]> {
+  const { spec, token, policy, jobWith } = workloadInputs(args);
+  const job = {
+    type: "kubernetes:batch/v1:Job",
+    name: "run",
+    props: jobWith({ spec, token }),
+    opts: {},
+    resource: args.conductor,
+  };
+  return pulumi.output([
+    { kind: "ConfigMap", ...spec },
+    { kind: "Secret", ...token },
+    { kind: "NetworkPolicy", ...policy },
+    { kind: "Job", ...(applyScheduling(args.experiment)(job) ?? job).props },
+  ]);
 }
 
 /** Serializes the run specification for the conductor and the drivers. */
@@ -163,10 +176,7 @@ function specDocument(args: WorkloadRunArgs): pulumi.Output<string> {
 /** Returns true if the text fits in a ConfigMap, leaving 4 KiB for metadata. */
 const fitsConfigMap = (text: string): boolean => Buffer.byteLength(text) <= 2 ** 20 - 4_096;
 
-interface RunObjects {
-  readonly spec: k8s.core.v1.ConfigMap;
-  readonly token: k8s.core.v1.Secret;
-}
+type RunObjects = Record<"spec" | "token", { readonly metadata: { readonly name: pulumi.Input<string> } }>;
 
 function jobSpec(
   args: WorkloadRunArgs,

@@ -6,10 +6,8 @@
 import { randomUUID } from "node:crypto";
 import { resolve } from "node:path";
 import { uncollectedRuns } from "../../analysis/results/run-folders.ts";
-import { namespaceOf } from "../../components/names.ts";
 import { EnvironmentError, messageOf } from "../../schema/errors.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
-import { coreApi, kubeConfigOf } from "../../targets/kube-client.ts";
 import { requireWritable } from "../../toolchain/file-errors.ts";
 import type { StackLocks } from "../network/locks.ts";
 import { requireWritableProject } from "../network/pulumi/project.ts";
@@ -17,15 +15,11 @@ import type { Session } from "../session.ts";
 import { resultsName } from "../studies/slots/slot-names.ts";
 import { destroyAfterRuns, keptStackText } from "./clean-up/clean-up.ts";
 import { deploy } from "./deploy/deploy.ts";
-import { RunDeployment } from "./deploy/run-deployment.ts";
-import { collectAndJudge, importJudge } from "./finish.ts";
-import { describeRun } from "./journal/description.ts";
+import { StackHost } from "./deploy/stack-host.ts";
+import { executeOnHost } from "./execute.ts";
 import { openJournal } from "./journal/journal.ts";
-import { projectCommit } from "./journal/project-commit.ts";
-import { recordPods } from "./journal/record-pods.ts";
 import { unmarkUncollected } from "./journal/uncollected.ts";
 import type { RunOutcome } from "./judge/judge.ts";
-import { conductorFor, superviseLoad } from "./load/load.ts";
 import { type ReadyStack, type RunRequest, runIdSequence } from "./request.ts";
 import type { SetUpOptions } from "./set-up.ts";
 import { setUp } from "./set-up.ts";
@@ -103,47 +97,15 @@ export async function runOnce(
   return outcome;
 }
 
-/** Runs the deploy, load, collect and judge stages, and records their progress in the run's journal. */
+/** Runs the deploy, load, collect and judge stages on a stack. */
 export async function executeRun(request: RunRequest): Promise<RunOutcome> {
-  const { results, loaded, run, stack, reporter } = request;
-  const { connection } = request.target;
-  const conductor = await conductorFor(request);
-  const journal = request.journal ?? (await openJournal(results, loaded, run, reporter));
-  const description = describeRun(loaded, request.target, { commit: await projectCommit(request, reporter) });
-  const deployment = new RunDeployment({ ...request, reporter: journal.reporter, connection, description });
-  let hasSucceeded = false;
-  const recording = new AbortController();
-  void recordPods(coreApi(kubeConfigOf(connection)), namespaceOf(loaded.experiment.name), journal, recording.signal);
+  const { results, loaded, run, stack, target, reporter } = request;
+  await stack.configure({ activeRun: run }); // `orrery watch` finds the run there.
   try {
-    // Deploy. `orrery watch` finds the run in the stack's configuration.
-    await stack.configure({ activeRun: run });
-    const loadStarted = new AbortController();
-    // The judge loads while the drivers start. The later import reports any error.
-    const deployed = deployment.execute(loadStarted.signal, () => void importJudge().catch(() => undefined));
-
-    // Load.
-    const { completed, nodes, failure } = await superviseLoad(request, {
-      conductor,
-      journal,
-      deployed,
-      loadStarted,
-    });
-    hasSucceeded = failure === undefined;
-
-    // Collect and judge while the drivers exit.
-    deployed.catch((error: unknown) => {
-      if (error === failure || request.signals.command.aborted) return;
-      reporter.warn(`run ${run} completed, but its deployment then failed: ${messageOf(error)}`);
-    });
-    journal.note({ doing: "collecting the results" });
-    return await collectAndJudge(request, conductor, { completed, nodes, description: deployment.description });
-  } catch (error) {
-    journal.note({ failed: messageOf(error) });
-    throw error;
+    const journal = request.journal ?? (await openJournal(results, loaded, run, reporter));
+    const host = new StackHost({ ...request, reporter: journal.reporter, connection: target.connection });
+    return await executeOnHost(host, { ...request, journal });
   } finally {
-    recording.abort();
-    await deployment.close(hasSucceeded);
-    journal.close();
     await stack.configure({ activeRun: undefined }).catch((error: unknown) => reporter.warn(messageOf(error)));
   }
 }

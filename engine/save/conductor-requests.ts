@@ -17,7 +17,7 @@ import type { SavedContent } from "./saved-file.ts";
 /** Returns a client for the routes that schema/saved/api.ts specifies. */
 export async function connectToConductor(
   { config, namespace, experiment }: DeployedNetwork,
-  stack: ExperimentStack,
+  stack: Pick<ExperimentStack, "name" | "rootSecret" | "outputs">,
   signal: AbortSignal,
 ) {
   const headers = { [runTokenHeader]: runToken(conductorKey(await stack.rootSecret()), saveTokenName) };

@@ -26,7 +26,7 @@ import { programsOf, readVolume, startReader, type VolumeReader } from "./volume
 
 export interface SaveRequest extends Session {
   readonly experiment: Experiment;
-  readonly stack: ExperimentStack;
+  readonly stack: Pick<ExperimentStack, "name" | "rootSecret" | "outputs">;
   readonly connection: TargetConnection;
   readonly path: string;
 }

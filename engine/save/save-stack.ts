@@ -4,6 +4,8 @@ import { fileInputError } from "../../schema/errors.ts";
 import { loadExperiment } from "../../schema/load.ts";
 import { savedNetworkOf } from "../../schema/saved/layout.ts";
 import type { Manifest } from "../../schema/saved/manifest.ts";
+import { kubeConfigOf, withClusterErrors } from "../../targets/kube-client.ts";
+import { findDescribedNetwork } from "../network/cluster/network-description.ts";
 import { withStackLocks } from "../network/locks.ts";
 import { findExperiment, findStack, locateStack } from "../network/pulumi/find-stack.ts";
 import { projectFolder } from "../network/pulumi/project.ts";
@@ -21,10 +23,14 @@ export async function saveStack(
   options: TargetOptions & { readonly asIs?: boolean },
   session: Session,
 ): Promise<Manifest> {
-  const stack = await findStack(argument, options, session);
   return await withStackLocks(async (locks) => {
-    await locks.take(stack.name);
-    const deployed = await findDeployedNetwork(argument, stack);
+    const ofStack = async () => {
+      const stack = await findStack(argument, options, session);
+      await locks.take(stack.name);
+      return await findDeployedNetwork(argument, stack);
+    };
+    const deployed = (await findOwnProgramsNetwork(argument, options)) ?? (await ofStack());
+    const { stack } = deployed;
     if (savedNetworkOf(deployed.experiment.network)?.path === resolve(path))
       throw fileInputError(path, `${stack.name} started from this file, and still needs it.`, "Choose another name.");
     return await saveNetwork({ ...session, ...deployed, path }, options.asIs === true);
@@ -54,5 +60,14 @@ async function findDeployedNetwork(argument: string, stack: ExperimentStack) {
     files.join(", "),
     `${changed} has changed since ${stack.name} was deployed.`,
     "Undo that change, and save again.",
+  );
+}
+
+async function findOwnProgramsNetwork(argument: string, given: TargetOptions) {
+  const { name, options } = await findExperiment(argument, given);
+  const { module, settings } = await chooseTarget(options);
+  const connection = await module.find(settings);
+  return (
+    connection && (await withClusterErrors(kubeConfigOf(connection), () => findDescribedNetwork(connection, name)))
   );
 }

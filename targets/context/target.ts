@@ -18,7 +18,7 @@ const traits: TargetProgram["traits"] = (options): TargetTraits => ({
  */
 export const contextProgram: TargetProgram = {
   traits,
-  create: async (settings, names) => {
+  create: async (settings, names, scope) => {
     const { context, options } = settings;
     if (context === undefined && process.env.KUBERNETES_SERVICE_HOST === undefined) {
       throw new EnvironmentError(
@@ -28,7 +28,7 @@ export const contextProgram: TargetProgram = {
     }
     return {
       ...traits(options),
-      provider: context === undefined ? inClusterProvider() : await checkedProvider(context),
+      provider: context === undefined ? inClusterProvider(scope) : await checkedProvider(context, scope),
       ...(context === undefined ? {} : await queryClusterTraits(context)),
       images: await requireImages({ takesImages: false }, settings, names),
     };

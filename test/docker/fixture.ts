@@ -1,6 +1,6 @@
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
-import { join, resolve } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import { describe, expect, inject, onTestFinished } from "vitest";
 import { imagesOf } from "../../components/images.ts";
 import { imageReferences } from "../../images/archives.ts";
@@ -13,6 +13,7 @@ import { pulumiTools, resolveTools, type Tools } from "../../toolchain/toolchain
 import { kindNodeImage, type ToolName } from "../../toolchain/versions.ts";
 import { type CommandOutcome, execute, orrery } from "../support/cli.ts";
 import { isExtended } from "../support/level.ts";
+import { linkedProject, openPulumiStack } from "../support/pulumi-project.ts";
 import { parseRun } from "../support/run-experiment.ts";
 import { expectVerdict, measure } from "../support/verdict.ts";
 import { type DockerEngine, dockerEngine } from "./engine.ts";
@@ -70,6 +71,8 @@ export interface DockerFixture {
   /** A temporary folder. */
   readonly folder: string;
   readonly tools: Tools;
+  /** The variables of the commands. */
+  readonly env: NodeJS.ProcessEnv;
   /** Runs `orrery`, or another program, in the network namespace in which the engine publishes ports. */
   readonly run: (
     args: readonly string[],
@@ -127,7 +130,7 @@ export async function startFixture(options: FixtureOptions): Promise<DockerFixtu
     await engine.stop();
     await rm(folder, { recursive: true, force: true });
   };
-  return { engine, tools, file, folder, run, stop };
+  return { engine, tools, file, folder, env, run, stop };
 }
 
 /** Runs the experiment on a target, and asserts that the leader was killed and that no write was lost. */
@@ -143,6 +146,23 @@ export async function expectKilledLeader(
   expect(summary.environment).toMatchObject({ target });
   expect(summary.durability).toMatchObject({ lost: 0 });
   expect(summary.faults).toMatchObject([{ kind: "kill", applied: true, members: [{ crashed: true }] }]);
+}
+
+/** Runs the Pulumi template with the stack file of a target, and asserts that it passes. */
+export async function expectTemplatePasses(
+  { engine, env, file }: DockerFixture,
+  target: string,
+  options: Readonly<Record<string, string>>,
+): Promise<void> {
+  const project = await linkedProject();
+  await writeFile(join(project, "chain.yaml"), `extends: ${file}\nobserve: {prometheus: false, ingress: null}\n`);
+  const { pulumi, up, outputs } = await openPulumiStack(project, target, env, engine.enter);
+  for (const [name, value] of Object.entries(options))
+    await pulumi("config", "set", "--path", `orrery:options.${name}`, value);
+  await up();
+  const { verdict, report } = await outputs();
+  expect(verdict).toBe("pass");
+  expect(JSON.parse(await readFile(join(dirname(report), "environment.json"), "utf8"))).toMatchObject({ target });
 }
 
 /** Requests a host's page from the ingress controller on a node, and returns the HTTP status. */

@@ -15,6 +15,7 @@ import {
   domain,
   expectKilledLeader,
   expectSetupWithoutDocker,
+  expectTemplatePasses,
   home,
   pageStatus,
   startFixture,
@@ -107,6 +108,10 @@ describeWithDocker("kind", () => {
     await expectKilledLeader(fixture, "kind", options);
     expect(await pageStatus(fixture, controlPlane, `prometheus.${domain}`)).toBe("200");
     expect(await pageStatus(fixture, controlPlane, `unknown.${domain}`)).toBe("404");
+  });
+
+  test("the Pulumi template passes with plain `pulumi up`", async () => {
+    await expectTemplatePasses(fixture, "kind", { cluster, nodes: "3" });
   });
 
   test("a network that was saved on the embedded cluster passes, and can be saved again", async () => {

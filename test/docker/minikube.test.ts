@@ -9,6 +9,7 @@ import {
   domain,
   expectKilledLeader,
   expectSetupWithoutDocker,
+  expectTemplatePasses,
   type FixtureOptions,
   pageStatus,
   startFixture,
@@ -57,6 +58,10 @@ describeWithDocker("minikube", () => {
   test("Prometheus is reachable through the Ingress", async () => {
     expect(await pageStatus(fixture, profile, `prometheus.${domain}`)).toBe("200");
     expect(await pageStatus(fixture, profile, `unknown.${domain}`)).toBe("404");
+  });
+
+  test("the Pulumi template passes with plain `pulumi up`", async () => {
+    await expectTemplatePasses(fixture, "minikube", { profile, cpus: "2", memory: "4g" });
   });
 
   test("`orrery up` restarts a stopped minikube profile, and the deployment serves requests again", async () => {

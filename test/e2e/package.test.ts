@@ -8,6 +8,7 @@ import { namespaceUid } from "../../targets/kube-client.ts";
 import { type CommandOutcome, execute } from "../support/cli.ts";
 import { cluster } from "../support/cluster.ts";
 import { describeExtended } from "../support/extended.ts";
+import { agingChain, expectGatedRelease } from "../support/pulumi-project.ts";
 import { parseRun } from "../support/run-experiment.ts";
 import { expectVerdict, measure } from "../support/verdict.ts";
 
@@ -89,6 +90,18 @@ describe.skipIf(!cluster.available)("Orrery installed in a user's project", () =
     expect((await mustSucceed("empty", "npx", "vitest", "run", "--no-color")).stdout).toContain("3 passed");
     for (const name of ["store", "impossible"])
       expect(await namespaceUid(cluster.config(), namespaceOf(name))).toBeUndefined();
+  });
+
+  test("the command that `orrery init` prints works", async () => {
+    const { stdout } = await mustSucceed("empty", "npx", "orrery", "init", "kv.yaml");
+    const [, command = ""] = /is ready for: (.*)/.exec(stdout) ?? [];
+    expect((await mustSucceed("empty", "sh", "-c", command)).stdout).toMatch(/\d+ to create/);
+  });
+
+  test("plain `pulumi up` in the project of `orrery new --pulumi` deploys a release only after a pass", async () => {
+    await writeFile(join(folder, "empty/chain.yaml"), `schema: orrery/v1\nextends: ${agingChain}\n`);
+    await mustSucceed("empty", "npx", "orrery", "new", "chain.yaml", "--pulumi");
+    await expectGatedRelease(join(folder, "empty"), env);
   });
 
   describeExtended("other ways to install and use the package", () => {

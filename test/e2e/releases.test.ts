@@ -1,5 +1,6 @@
 import { existsSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
+import { AppsV1Api } from "@kubernetes/client-node";
 import { afterEach, describe, expect, onTestFinished, test } from "vitest";
 import { buildImages } from "../../images/build.ts";
 import { importImages } from "../../local/cluster/index.ts";
@@ -45,6 +46,12 @@ function clientOf(experiment: string) {
   return { requestKey, read };
 }
 
+/** A replaced StatefulSet has another UID. */
+async function statefulSetUid(experiment: string): Promise<string | undefined> {
+  const api = cluster.config().makeApiClient(AppsV1Api);
+  return (await api.readNamespacedStatefulSet({ namespace: `orrery-${experiment}`, name: "kv" })).metadata?.uid;
+}
+
 const releasesWith = (stack: string): string[] =>
   releasesToOpen.filter((release) => existsSync(recordedPath(release, "stacks", stack)));
 
@@ -58,6 +65,7 @@ describe.skipIf(!cluster.available).each(releasesWith(name))("a key-value store 
     await deployReleased(release, name, await redeployTarget());
     const { requestKey, read } = clientOf(name);
     expect(await read("kept-0")).toBe("value-0");
+    const uid = await statefulSetUid(name);
 
     const written: string[] = [];
     let isUp = false;
@@ -75,6 +83,7 @@ describe.skipIf(!cluster.available).each(releasesWith(name))("a key-value store 
     await writes;
     expect(JSON.parse(preview.stdout).data, preview.stderr).toMatchObject({ outcome: "kept" });
     expect(up.code, up.stderr).toBe(0);
+    expect(await statefulSetUid(name)).toBe(uid);
     expect(written.length).toBeGreaterThan(0);
     expect(await Promise.all(keys.map((key) => read(`kept-${key}`)))).toEqual(keys.map((key) => `value-${key}`));
     expect(await Promise.all(written.map(read))).toEqual(written.map(() => "value"));
@@ -87,7 +96,9 @@ describe.skipIf(!cluster.available).each(releasesWith("own-program"))("a user's 
     onTestFinished(async () => void (await pulumi("destroy", "--yes", "--skip-preview", "--remove")), 600_000);
     const outputs = await pulumi("stack", "output", "--json");
     expect(JSON.parse(outputs).members).toHaveLength(3);
+    const uid = await statefulSetUid("own-program");
     await pulumi("up", "--yes", "--skip-preview");
+    expect(await statefulSetUid("own-program")).toBe(uid);
     expect(await pulumi("stack", "output", "--json")).toBe(outputs);
     const { read } = clientOf("own-program");
     expect(await Promise.all(keys.map((key) => read(`kept-${key}`)))).toEqual(keys.map((key) => `value-${key}`));

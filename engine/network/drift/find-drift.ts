@@ -95,12 +95,13 @@ export function requireAllowedDrift(
   name: string,
   differences: readonly string[],
   policy: DriftPolicy | undefined,
+  fix = "Add `--drift restore` to undo the changes and keep the data, or `--drift allow` to run anyway and state them in the verdict.",
 ): void {
   if (differences.length === 0 || policy === "allow") return;
   throw new EnvironmentError(
     [`The network ${name} was changed in the cluster, so a run would not test its experiment:`, ...differences].join(
       "\n    ",
     ),
-    "Add `--drift restore` to undo the changes and keep the data, or `--drift allow` to run anyway and state them in the verdict.",
+    fix,
   );
 }

@@ -49,7 +49,7 @@ export async function withInlineProgram<Result>(
   const transfer = options && { ...options, signal: AbortSignal.any([options.signal, ended.signal]) };
   let programError: InputError | EnvironmentError | undefined;
   const program = async () =>
-    await deployExperiment(loaded, { omitsRun: true, transfer }).catch((error: unknown) => {
+    await deployExperiment(loaded, { transfer }).catch((error: unknown) => {
       if (error instanceof InputError || error instanceof EnvironmentError) programError = error;
       throw error;
     });

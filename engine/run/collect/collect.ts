@@ -15,7 +15,8 @@ import type { RunContext } from "../request.ts";
 import { placeOf, retryOptions } from "../request.ts";
 import { locateConnectorExceptions } from "./connector-locations.ts";
 import { describeEnvironment } from "./environment.ts";
-import { type FileFilter, isMemberOutput, keyRedactor, readKeys } from "./redact.ts";
+import { type FileFilter, isMemberOutput, keyRedactor, textRedactor } from "./redact.ts";
+import { readKeys } from "./secret-values.ts";
 import { collectTelemetryFiles, createTelemetryClient } from "./telemetry.ts";
 
 export interface EndedRun {
@@ -49,6 +50,7 @@ export async function collect(
   );
   const environment = {
     ...cluster,
+    images: cluster.images.map((one) => ({ ...one, image: textRedactor(request.secrets ?? [])(one.image) })),
     deployedAs: loaded.slot && loaded.experiment.name,
     networksBeside: request.networksBeside?.() || undefined,
   };
@@ -77,7 +79,7 @@ async function createFileFilter(request: RunContext): Promise<FileFilter> {
   try {
     const keys = await retryClusterRequest(() => readKeys(api, namespaceOf(experiment.name)), retryOptions(request));
     // A key in the experiment file is public, and a log objective may look for it.
-    return keyRedactor(keys.filter((key) => !source.includes(key)));
+    return keyRedactor([...keys.filter((key) => !source.includes(key)), ...(request.secrets ?? [])]);
   } catch (error) {
     if (!(error instanceof ApiException && error.code === 403)) throw error;
     const keepsLogs = needsLogs(experiment);

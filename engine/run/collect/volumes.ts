@@ -1,5 +1,6 @@
 import { join, relative } from "node:path";
 import { messageOf } from "../../../schema/errors.ts";
+import { findDescribedNetwork } from "../../network/cluster/network-description.ts";
 import { findStack } from "../../network/pulumi/find-stack.ts";
 import type { RunContext } from "../request.ts";
 
@@ -11,7 +12,8 @@ export async function captureVolumes(request: RunContext, folder: string): Promi
   try {
     const { captureNetwork } = await import("../../save/save-network.ts");
     const { name, context } = target.connection;
-    const stack = await findStack(loaded.experiment.name, { target: name, context }, request);
+    const described = await findDescribedNetwork(target.connection, loaded.experiment.name);
+    const stack = described?.stack ?? (await findStack(loaded.experiment.name, { target: name, context }, request));
     await captureNetwork({ ...request, stack, experiment: loaded.experiment, connection: target.connection, path });
     reporter.info(`the failed network and its keys are in ${path}; open it with tar, or name it in network.from`);
   } catch (error) {

@@ -10,6 +10,7 @@ import { describeDrift } from "../../network/drift/find-drift.ts";
 import { restoreObjects, waitForRollouts } from "../../network/drift/restore.ts";
 import type { LeasedStack } from "../../network/lease.ts";
 import type { Session } from "../../session.ts";
+import { redactText } from "../collect/redact.ts";
 import { placeOf } from "../request.ts";
 import { createDeploymentPoller } from "./deployment-watch.ts";
 import { failedSetupText } from "./failed-setup.ts";
@@ -22,11 +23,14 @@ const pollMs = 2_000;
 /** A single failed poll is normal, for example if a pod disappears between two requests. */
 const errorsBeforeWarning = 2;
 
-/** Inputs of {@link deploy}. */
-export interface Deployment extends Session {
-  readonly stack: Pick<LeasedStack, "up" | "drift">;
+export interface WatchedNetwork extends Session {
   readonly connection: TargetConnection;
   readonly loaded: LoadedExperiment;
+}
+
+/** Inputs of {@link deploy}. */
+export interface Deployment extends WatchedNetwork {
+  readonly stack: Pick<LeasedStack, "up" | "drift">;
 }
 
 /** Deploys a network, without a run. */
@@ -57,7 +61,7 @@ export async function restoreAndDeploy(deployment: Deployment, drift: readonly D
  * @throws StartupFailure that names the image or includes the program's last log lines
  */
 export async function withStartupWatch(
-  deployment: Deployment,
+  deployment: WatchedNetwork,
   started: AbortSignal,
   work: (signals: Session["signals"], images: Set<string>) => Promise<void>,
 ): Promise<void> {
@@ -66,10 +70,14 @@ export async function withStartupWatch(
   const images = new Set<string>(); // Filled with the images being deployed as the update progresses.
   const ended = new AbortController();
   const startupFailure = new AbortController();
-  const watching = superviseStartup(deployment, images, AbortSignal.any([started, ended.signal])).then((failure) => {
-    // A second interrupt would end pulumi before it has written its state.
-    if (failure !== undefined && !signals.command.aborted) startupFailure.abort(new StartupFailure(failure));
-  });
+  const redacted = async (text: string) =>
+    new StartupFailure(await redactText(clusterOf(deployment).core, namespaceOf(loaded.experiment.name), text));
+  const watching = superviseStartup(deployment, images, AbortSignal.any([started, ended.signal])).then(
+    async (failure) => {
+      // A second interrupt would end pulumi before it has written its state.
+      if (failure !== undefined && !signals.command.aborted) startupFailure.abort(await redacted(failure));
+    },
+  );
   const children = AbortSignal.any([signals.children, startupFailure.signal]);
   try {
     await work({ ...signals, children }, images);
@@ -81,14 +89,14 @@ export async function withStartupWatch(
     // Ignore this error, because `reason` already reports the cause.
     const { items } = await core.listNamespacedPod({ namespace }).catch(() => ({ items: [] }));
     const failure = await failedSetupText(access, items, startedAtMs);
-    throw failure === undefined ? reason : new StartupFailure(failure);
+    throw failure === undefined ? reason : await redacted(failure);
   } finally {
     ended.abort();
     await watching;
   }
 }
 
-function clusterOf({ connection, loaded }: Deployment) {
+function clusterOf({ connection, loaded }: WatchedNetwork) {
   const config = kubeConfigOf(connection);
   const core = coreApi(config);
   const apps = config.makeApiClient(AppsV1Api);
@@ -106,7 +114,7 @@ function clusterOf({ connection, loaded }: Deployment) {
  * @returns the reason if a pod can never start
  */
 async function superviseStartup(
-  deployment: Deployment,
+  deployment: WatchedNetwork,
   images: ReadonlySet<string>,
   stop: AbortSignal,
 ): Promise<string | undefined> {

@@ -1,12 +1,9 @@
-/** Starts the drivers of a run, after `pulumi up` if the network needs it. See docs/decisions/0045-runs-without-pulumi.md. */
+/** Starts the drivers of a run, and holds the run's lock. */
 
-import { isDeepStrictEqual } from "node:util";
 import { ApiException } from "@kubernetes/client-node";
 import { namespaceOf } from "../../../components/names.ts";
-import { messageOf, RunFailure } from "../../../schema/errors.ts";
-import { type RecordedStack, type Replay, replayProgram } from "../../../stacks/replay.ts";
-import type { RecordedResource } from "../../../stacks/state-difference.ts";
-import { apiErrorText, coreApi, ifFound, kubeConfigOf } from "../../../targets/kube-client.ts";
+import { RunFailure } from "../../../schema/errors.ts";
+import { apiErrorText, coreApi, kubeConfigOf } from "../../../targets/kube-client.ts";
 import { isTransientClusterError, retryClusterRequest } from "../../network/cluster/retry.ts";
 import {
   createRunObjects,
@@ -15,18 +12,34 @@ import {
   waitForEarlierDrivers,
   waitForJob,
 } from "../../network/cluster/run-objects.ts";
-import { describeDrift, requireAllowedDrift } from "../../network/drift/find-drift.ts";
-import type { LeasedStack } from "../../network/lease.ts";
-import { expiryAfter, renewExpiry } from "../../network/pulumi/expiry.ts";
+import { requireAllowedDrift } from "../../network/drift/find-drift.ts";
 import { RunLock } from "../../network/pulumi/run-lock.ts";
 import type { DriftPolicy, InterruptSignals } from "../../session.ts";
 import type { RunDescription } from "../journal/description.ts";
 import { storeDescription } from "../journal/description.ts";
-import { type Deployment, withStartupWatch } from "./deploy.ts";
+import type { WatchedNetwork } from "./deploy.ts";
+import { withStartupWatch } from "./deploy.ts";
 import { imagesIn } from "./refused-image.ts";
 
-interface RunInputs extends Deployment {
-  readonly stack: Pick<LeasedStack, "configure" | "drift" | "up" | "isSettled" | "recorded">;
+/** The program that has deployed the network of a run: a stack of Orrery, or a component in the user's program. */
+export interface RunHost {
+  rootSecret(): Promise<string>;
+  /** Describes the changes that were made by hand. */
+  drift(): Promise<string[]>;
+  /**
+   * Brings the network up to date, and returns the objects of the run.
+   *
+   * @returns also whether the previous run is known to have succeeded, so that its drivers send nothing more
+   */
+  prepare(
+    hasFailedRun: boolean,
+    signals: InterruptSignals,
+    images: Set<string>,
+  ): Promise<{ readonly objects: readonly object[]; readonly followsSuccess: boolean }>;
+}
+
+interface RunInputs extends WatchedNetwork {
+  readonly host: RunHost;
   readonly run: string;
   readonly description: RunDescription;
   readonly drift?: DriftPolicy | undefined;
@@ -60,16 +73,15 @@ export class RunDeployment {
    * @throws RunFailure if the network does not start or a driver fails
    */
   async execute(loadStarted: AbortSignal, onCreated?: () => void): Promise<void> {
-    const { run, reporter } = this.#inputs;
+    const { host, run, reporter } = this.#inputs;
     await withStartupWatch(this.#inputs, loadStarted, async (signals, images) => {
       const signal = AbortSignal.any([signals.command, signals.children, this.#closed.signal]);
       try {
-        const reused = await this.#reuseNetwork();
-        const replay = reused ?? (await this.#updateNetwork(signals, images));
-        // A network is reused only after a run that succeeded, whose drivers send nothing more.
-        if (reused === undefined) await waitForEarlierDrivers(this.#place, signal);
-        for (const image of imagesIn([replay.network, replay.run])) images.add(image);
-        const job = await this.#startDrivers(replay, signal);
+        const { objects, followsSuccess } = await host.prepare(await this.#lock.isAbandoned(), signals, images);
+        await this.#lock.release();
+        if (!followsSuccess) await waitForEarlierDrivers(this.#place, signal);
+        for (const image of imagesIn(objects)) images.add(image);
+        const job = await this.#startDrivers(objects, signal);
         onCreated?.();
         await waitForJob(this.#place, job, { signal, warn: reporter.warn });
       } catch (error) {
@@ -89,62 +101,13 @@ export class RunDeployment {
     });
   }
 
-  /** Returns undefined unless it is certain that an update would change nothing but the expiry time. */
-  async #reuseNetwork(): Promise<Replay | undefined> {
-    const { stack, connection, loaded, reporter } = this.#inputs;
-    const { ttl } = loaded.experiment;
-    if (!(await stack.isSettled(connection)) || (await this.#lock.isAbandoned())) return undefined;
-    const recorded = await stack.recorded();
-    if ((ttl === undefined) !== (recorded.config["orrery:expires"] === undefined)) return undefined;
-    for (const resource of recorded.resources) {
-      if (resource.isExternal && !(await this.#isUnchangedSecret(resource))) return undefined;
-    }
-    // A changed program may need outputs that the state lacks. If the error has another cause, the update reports it.
-    const replay = await this.#replay(recorded).catch(() => undefined);
-    if (replay === undefined) return undefined;
-    if (replay.difference !== undefined) {
-      reporter.info(`updating the network, because its resource ${replay.difference} has changed`);
-      return undefined;
-    }
-    if (ttl !== undefined) {
-      const expires = expiryAfter(ttl);
-      await stack.configure({ expires }); // Plain `pulumi up` would otherwise restore the earlier time.
-      await renewExpiry(coreApi(this.#place.config), recorded.resources, expires);
-    }
-    return replay;
-  }
-
-  /** Returns true if a resource that the program reads is a Secret that still has the recorded data. */
-  async #isUnchangedSecret({ type, outputs }: RecordedResource): Promise<boolean> {
-    if (type !== "kubernetes:core/v1:Secret") return false;
-    const { namespace, name } = Object(outputs.metadata);
-    const secret = await ifFound(coreApi(this.#place.config).readNamespacedSecret({ namespace, name }));
-    return secret !== undefined && isDeepStrictEqual(secret.data, outputs.data);
-  }
-
-  async #updateNetwork(signals: InterruptSignals, images: Set<string>): Promise<Replay> {
-    const { stack, connection, loaded, run } = this.#inputs;
-    await stack.up(connection, loaded, signals, images);
-    return await this.#replay(await stack.recorded()).catch((error: unknown) => {
-      throw new RunFailure(`run ${run} cannot be planned: ${messageOf(error)}`, { cause: error });
-    });
-  }
-
-  async #replay(recorded: RecordedStack): Promise<Replay> {
-    const { loaded, run } = this.#inputs;
-    return await replayProgram(loaded, { ...recorded, config: { ...recorded.config, "orrery:run": run } });
-  }
-
-  async #startDrivers(replay: Replay, signal: AbortSignal): Promise<string> {
-    const { stack, connection, loaded, run, drift, reporter } = this.#inputs;
-    this.#differences = describeDrift(
-      await retryClusterRequest(() => stack.drift(connection), { signal, warn: reporter.warn }),
-    );
+  async #startDrivers(objects: readonly object[], signal: AbortSignal): Promise<string> {
+    const { host, loaded, run, drift, reporter } = this.#inputs;
+    this.#differences = await retryClusterRequest(() => host.drift(), { signal, warn: reporter.warn });
     requireAllowedDrift(loaded.experiment.name, this.#differences, drift);
     await this.#lock.acquire(run, 1000 * this.description.deadlineSeconds);
     await Promise.all([removeRunObjects(this.#place), storeDescription(this.#place, run, this.description)]);
     signal.throwIfAborted();
-    const objects = replay.run.map(({ inputs }) => inputs);
     return await createRunObjects(this.#place, objects);
   }
 }

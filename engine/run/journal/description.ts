@@ -7,8 +7,8 @@ import type { LoadedExperiment } from "../../../schema/load.ts";
 import type { Environment } from "../../../schema/results/environment.ts";
 import { environmentSchema } from "../../../schema/results/environment.ts";
 import { coreApi, ifFound } from "../../../targets/kube-client.ts";
+import type { ReadyCluster } from "../../../targets/module.ts";
 import type { RunPlace } from "../../network/cluster/run-objects.ts";
-import type { PreparedTarget } from "../prepare/target.ts";
 
 const descriptionSchema = z.object({
   /** The experiment. It is absent if it does not fit. */
@@ -38,11 +38,7 @@ const nameOf = (run: string): string => `description-${run}`;
 
 export function describeRun(
   { source, slot, experiment }: LoadedExperiment,
-  {
-    connection,
-    versions,
-    networkPolicyEnforced,
-  }: Pick<PreparedTarget, "connection" | "versions" | "networkPolicyEnforced">,
+  { connection, versions, networkPolicyEnforced }: ReadyCluster,
   facts: Pick<Environment, "commit" | "drift">,
 ): RunDescription {
   const environment = {

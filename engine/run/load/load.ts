@@ -9,16 +9,12 @@ import { retryClusterRequest } from "../../network/cluster/retry.ts";
 import { journaledConductor, type RunJournal } from "../journal/journal.ts";
 import { unmarkUncollected } from "../journal/uncollected.ts";
 import type { RunContext } from "../request.ts";
-import { type RunRequest, retryOptions, warnWhereResultsAre } from "../request.ts";
-import { type ConductorClient, createConductorClient } from "./conductor-client.ts";
+import { retryOptions, warnWhereResultsAre } from "../request.ts";
+import type { ConductorClient } from "./conductor-client.ts";
 import { driverError } from "./driver-error.ts";
 import { mayHaveResults, stopFailedRun } from "./failed-run.ts";
 import { followRun } from "./follow.ts";
 import { NodeWatch, nodeApi } from "./node-watch.ts";
-
-/** @throws RunFailure if the stack has no root secret, from which the run's token is derived */
-export const conductorFor = async ({ stack, target, loaded, run }: RunRequest): Promise<ConductorClient> =>
-  createConductorClient(target.connection, loaded.experiment.name, run, await stack.rootSecret());
 
 interface ActiveRun {
   readonly conductor: ConductorClient;

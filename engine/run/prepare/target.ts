@@ -72,15 +72,30 @@ function configOf(target: TargetName, { context, images, options }: TargetSettin
 }
 
 /** Installs tools, starts the cluster and builds the images that a plan needs. */
-export async function startClusterAndBuildImages(
-  { module, settings, config }: ChosenTarget,
+export async function startClusterAndBuildImages(chosen: ChosenTarget, plan: DeploymentPlan, session: Session) {
+  return {
+    ...(await prepareCluster(chosen, plan, session)),
+    pulumi: await preparePulumi(session),
+    config: chosen.config,
+  };
+}
+
+/**
+ * Does the same without Pulumi.
+ *
+ * @param named The experiment's image references. A running Pulumi program must pass them, because it cannot render another.
+ */
+export async function prepareCluster(
+  { module, settings }: ChosenTarget,
   plan: DeploymentPlan,
   session: Session,
+  named?: readonly string[],
 ) {
   const loadsFromDocker = module.takesImages && plan.traits.pullsImages;
-  const references = loadsFromDocker ? await (await import("./image-references.ts")).imageReferencesOf(plan) : [];
-  const ready = await module.prepare(settings, { ...plan, references }, workOptions(session));
-  return { ...ready, pulumi: await preparePulumi(session), config };
+  const references = loadsFromDocker
+    ? (named ?? (await (await import("./image-references.ts")).imageReferencesOf(plan)))
+    : [];
+  return await module.prepare(settings, { ...plan, references }, workOptions(session));
 }
 
 /** A preparation is repeated after this time, because nodes delete images that no pod uses. */

@@ -58,6 +58,12 @@ test("the preview for another target uses that target's storage class and estima
   expect((after ?? 0) - (before ?? 0)).toBeCloseTo((3 * 99 * 0.08) / 730, 6); // Three volumes, priced by eks/cost.ts.
 });
 
+test("a change to the workload changes no stack, because the objects of a run are not part of it", async () => {
+  await edit((text) => text.replace(/measure: \d+s/, "measure: 90s"));
+  git("commit", "--quiet", "--all", "--message", "longer");
+  expect(await preview()).toMatchObject({ stacks: [], unchanged: ["kv-local"] });
+});
+
 test("an unchanged experiment is listed as unchanged on every target", async () => {
   const targets = ["local", "eks"];
   expect(await preview([example], targets)).toMatchObject({ stacks: [], unchanged: ["kv-local", "kv-eks"] });

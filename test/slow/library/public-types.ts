@@ -19,6 +19,9 @@ export function publicTypes(files: readonly string[]): string[] {
   return files.flatMap((file) => [`# ${file}`, ...typesOf(file, program)]);
 }
 
+const isProtected = ({ valueDeclaration }: ts.Symbol): boolean =>
+  valueDeclaration !== undefined && (ts.getCombinedModifierFlags(valueDeclaration) & ts.ModifierFlags.Protected) !== 0;
+
 function typesOf(file: string, program: ts.Program): string[] {
   const checker = program.getTypeChecker();
   const source = program.getSourceFile(file);
@@ -33,7 +36,7 @@ function typesOf(file: string, program: ts.Program): string[] {
   const membersOf = (symbol: ts.Symbol): string[] =>
     checker
       .getPropertiesOfType(checker.getDeclaredTypeOfSymbol(symbol))
-      .filter((member) => isDeclaredInProject(member) && !member.name.includes("#"))
+      .filter((member) => isDeclaredInProject(member) && !member.name.includes("#") && !isProtected(member))
       .map((member) => {
         const optional = member.flags & ts.SymbolFlags.Optional ? "?" : "";
         return `${symbol.name}.${member.name}${optional}: ${textOf(member)}`;

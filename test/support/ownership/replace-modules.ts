@@ -88,9 +88,9 @@ export const replacements: Record<string, object> = {
   "engine/run/journal/record-pods": { recordPods: nothing },
   "engine/run/deploy/run-deployment": { RunDeployment: SimulatedRun },
   "engine/run/load/load": {
-    conductorFor: nothing,
     superviseLoad: (_: unknown, { deployed }: { deployed: Promise<void> }) => deployed.then(() => ({})),
   },
+  "engine/run/load/conductor-client": { createConductorClient: nothing },
   "engine/run/finish": { collectAndJudge: judge, resumeRun: judge },
   "engine/studies/program-digests": { programDigests: async () => ({ kv: "1" }) },
   "engine/studies/slots/slot-sizing": {

@@ -46,10 +46,17 @@ describe("diffGraphs", () => {
       return changes.find(({ type }) => type === "kubernetes:apps/v1:StatefulSet");
     };
     expect(await statefulSetChange([])).toMatchObject({ kind: "update", because: [] });
-    const replaced = await statefulSetChange(["spec.selector"]);
+    const replaced = await statefulSetChange(["spec.template"]);
     // Replacing the StatefulSet loses no data, because its volumes are kept.
-    expect(replaced).toMatchObject({ kind: "replace", because: ["spec.selector"], stateful: false });
+    expect(replaced).toMatchObject({ kind: "replace", because: ["spec.template"], stateful: false });
     expect(replaced?.diff).toMatch(/^\+\s+memory: 1Gi$/m);
+  });
+
+  test("does not blame a replacement on a field whose value is unchanged", async () => {
+    const job = (activeDeadlineSeconds: number) =>
+      resource({ kind: "Job", spec: { activeDeadlineSeconds, limits: { cpu: "2000m" } } });
+    const [change] = await diffGraphs([job(60)], [job(90)], async () => ["spec.limits.cpu"]);
+    expect(change).toMatchObject({ kind: "update", because: [] });
   });
 
   test("never shows secret values", async () => {

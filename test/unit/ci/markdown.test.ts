@@ -28,6 +28,13 @@ test("the preview warns about data loss first, and does not treat a larger volum
   expect(grown).not.toContain("[!");
 });
 
+test("the preview does not claim that data is kept if a program removes a network", () => {
+  const removal = sampleChange({ kind: "delete", type: "kubernetes:core/v1:Namespace" });
+  const text = previewMarkdown(samplePreview({ ...sampleStack(removal), data: [] }));
+  expect(text).toContain("> [!WARNING]");
+  expect(text).not.toContain("is kept");
+});
+
 test("targets with identical changes share one section, which shows the cost per target", () => {
   const local = sampleStack(sampleChange());
   const other = (target: string) => ({ ...local, stack: `kv-${target}`, target });
@@ -37,6 +44,15 @@ test("targets with identical changes share one section, which shows the cost per
   expect(text).toContain("### `kv-context`\n");
   expect(text.match(/<details>/g)).toHaveLength(2);
   expect(text).toMatch(/\| estimated cost per hour of a dedicated cluster on `eks` \| \$0\.70 \| \$0\.90 \|/);
+});
+
+test("targets whose diffs differ only in unchanged lines share one section", () => {
+  const on = (target: string, storageClass: string) => ({
+    ...sampleStack(sampleChange({ diff: `-  replicas: 3\n+  replicas: 4\n   storageClassName: ${storageClass}` })),
+    stack: `kv-${target}`,
+    target,
+  });
+  expect(previewMarkdown(samplePreview(on("kind", "standard"), on("eks", "gp3")))).toContain("### `kv-kind`, `kv-eks`");
 });
 
 test("text from a pull request cannot break out of its code span or code block", () => {

@@ -37,6 +37,18 @@ test("`orrery new` writes nothing if one of its output files already exists", as
   expect(await readdir(cwd)).toEqual(before);
 });
 
+test("--pulumi adds a program for the experiment, its stack files, and the packages that it imports", async () => {
+  const { stdout, stderr } = await orreryNew("mesh", "--pulumi");
+  const stacks = ["eks", "kind", "local", "minikube"].map((target) => `Pulumi.${target}.yaml`);
+  expect(JSON.parse(stdout), stderr).toEqual(expect.arrayContaining(["mesh.yaml", "Pulumi.yaml", ...stacks]));
+  const read = (name: string) => readFile(join(cwd, name), "utf8");
+  expect(await read(parse(await read("Pulumi.yaml")).main)).toContain('file: "mesh.yaml"');
+  const { dependencies } = JSON.parse(await read("package.json"));
+  expect(dependencies["@pulumi/pulumi"]).toBe(orreryPackage.dependencies["@pulumi/pulumi"]);
+  expect(dependencies["@pulumi/kubernetes"]).toBe(orreryPackage.dependencies["@pulumi/kubernetes"]);
+  expect(await read(".npmrc")).toBe("install-links=true\n");
+});
+
 test("--workflow adds the preview workflow, and CI jobs that run the experiment with the GitHub action in the npm package", async () => {
   await writeFile(join(cwd, "package.json"), "{}");
   const folder = join(cwd, "my networks");

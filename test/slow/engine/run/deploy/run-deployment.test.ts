@@ -2,6 +2,7 @@ import { join } from "node:path";
 import { expect, test, vi } from "vitest";
 import { expiryAfter } from "../../../../../engine/network/pulumi/expiry.ts";
 import { RunDeployment } from "../../../../../engine/run/deploy/run-deployment.ts";
+import { StackHost } from "../../../../../engine/run/deploy/stack-host.ts";
 import { type Changes, type LoadedExperiment, loadExperiment } from "../../../../../schema/load.ts";
 import { type RecordedStack, replayProgram } from "../../../../../stacks/replay.ts";
 import { environment } from "../../../../support/results/results.ts";
@@ -41,7 +42,7 @@ async function stubStack() {
   const configure = vi.fn();
   const run = async (id: string, changes: Changes = {}) => {
     const { signal } = new AbortController();
-    const deployment = new RunDeployment({
+    const inputs = {
       run: id,
       loaded: await loadExperiment("examples/kv.yaml", changes),
       description: { source: id, slot: 1, deadlineSeconds: 60, environment },
@@ -49,13 +50,15 @@ async function stubStack() {
         up,
         configure,
         drift: async () => [],
+        rootSecret: vi.fn(),
         recorded: async () => state,
         isSettled: async () => state.resources.length > 0,
       },
       connection: { name: "context", kubeconfig, context: "it" },
       reporter: { info: vi.fn(), warn: vi.fn() } as never,
       signals: { command: signal, children: signal },
-    });
+    };
+    const deployment = new RunDeployment({ ...inputs, host: new StackHost(inputs) });
     const failure = await deployment.execute(AbortSignal.abort()).catch(String);
     await deployment.close(failure === undefined);
     return failure;

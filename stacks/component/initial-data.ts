@@ -1,10 +1,12 @@
 /** Connects the Pulumi program with the code that fills volumes. That code loads slowly, so it is imported on demand. */
+
 import type { KubeConfig } from "@kubernetes/client-node";
 import * as pulumi from "@pulumi/pulumi";
-import type { DeploymentPlan } from "../components/plan.ts";
-import { messageOf } from "../schema/errors.ts";
-import { hasInitialData } from "../schema/saved/layout.ts";
-import type { TransferOptions } from "./restore/transfer-progress.ts";
+import type { DeploymentPlan } from "../../components/plan.ts";
+import { messageOf } from "../../schema/errors.ts";
+import { hasInitialData } from "../../schema/saved/layout.ts";
+import { isMocked } from "../../targets/providers.ts";
+import type { TransferOptions } from "../restore/transfer-progress.ts";
 
 const pulumiOptions: TransferOptions = {
   report: (text) => void pulumi.log.info(text),
@@ -18,15 +20,18 @@ const pulumiOptions: TransferOptions = {
  */
 export async function prepareInitialData(
   plan: DeploymentPlan,
-  connect: () => Promise<KubeConfig>,
+  connect: () => Promise<KubeConfig | undefined>,
   options = pulumiOptions,
 ): Promise<(statefulSet: object) => Promise<void>> {
   const { network } = plan.experiment;
+  if (isMocked()) return async () => undefined;
   if (hasInitialData(network) && Object.keys(plan.known).length === 0)
-    await (await import("./restore/verify.ts")).verifyInitialData(network, options);
+    await (await import("../restore/verify.ts")).verifyInitialData(network, options);
   return async (statefulSet) => {
-    const { fillVolumes } = await import("./restore/fill-volumes.ts");
-    await fillVolumes(await connect(), plan, statefulSet, options).catch((error: unknown) => {
+    const { fillVolumes } = await import("../restore/fill-volumes.ts");
+    const config = await connect();
+    if (config === undefined) throw new pulumi.RunError("a provider that only renders manifests cannot fill volumes");
+    await fillVolumes(config, plan, statefulSet, options).catch((error: unknown) => {
       throw new pulumi.RunError(
         `the volumes were not filled: ${messageOf(error)}. No pod has started on them; the next deployment fills them again.`,
       );

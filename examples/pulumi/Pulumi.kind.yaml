@@ -1,0 +1,2 @@
+config:
+  orrery:target: kind

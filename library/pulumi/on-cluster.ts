@@ -1,0 +1,180 @@
+/** The work that the components do on the cluster during an update. It loads the engine, so previews do not import it. */
+
+import { once } from "node:events";
+import { existsSync } from "node:fs";
+import { mkdir } from "node:fs/promises";
+import { join, resolve } from "node:path";
+import * as pulumi from "@pulumi/pulumi";
+import { conclusion } from "../../analysis/report/conclusion.ts";
+import { upgradesMembers } from "../../components/workload/run-spec.ts";
+import { workloadObjects, workloadRunType } from "../../components/workload/workload-run.ts";
+import { storeNetworkDescription } from "../../engine/network/cluster/network-description.ts";
+import type { RunPlace } from "../../engine/network/cluster/run-objects.ts";
+import { removeRunObjects } from "../../engine/network/cluster/run-objects.ts";
+import type { DriftedObject } from "../../engine/network/drift/find-drift.ts";
+import { describeDrift, findDrift, requireAllowedDrift } from "../../engine/network/drift/find-drift.ts";
+import { restoreObjects, waitForRollouts } from "../../engine/network/drift/restore.ts";
+import { hasUpgradedMembers } from "../../engine/network/pulumi/namespaces.ts";
+import { textRedactor } from "../../engine/run/collect/redact.ts";
+import { withStartupWatch } from "../../engine/run/deploy/deploy.ts";
+import type { RunHost } from "../../engine/run/deploy/run-deployment.ts";
+import { executeOnHost } from "../../engine/run/execute.ts";
+import { finishRun } from "../../engine/run/finish.ts";
+import { describeRun, readDescription, storeDescription } from "../../engine/run/journal/description.ts";
+import { openJournal } from "../../engine/run/journal/journal.ts";
+import { projectCommit } from "../../engine/run/journal/project-commit.ts";
+import type { RunOutcome } from "../../engine/run/judge/judge.ts";
+import { judgeRun } from "../../engine/run/judge/judge.ts";
+import type { RunContext } from "../../engine/run/request.ts";
+import { newRunId, placeOf } from "../../engine/run/request.ts";
+import type { DriftPolicy } from "../../engine/session.ts";
+import { versionsOf } from "../../schema/actions/upgrades.ts";
+import { RunFailure } from "../../schema/errors.ts";
+import { imagesNamedIn } from "../../schema/images/image-references.ts";
+import type { LoadedExperiment } from "../../schema/load.ts";
+import type { DeclaredNetwork } from "../../stacks/component/declare-network.ts";
+import { knownValue } from "../../stacks/component/inputs.ts";
+import { stateOfNetwork } from "../../stacks/component/network-state.ts";
+import { clusterOf } from "../../stacks/component/provider-access.ts";
+import { apiErrorText } from "../../targets/kube-client.ts";
+import type { ReadyCluster } from "../../targets/module.ts";
+import { resourcesInState } from "../../targets/providers.ts";
+import { sessionFor } from "./session.ts";
+import type { VerdictOptions } from "./verdict.ts";
+
+interface ComponentRun extends VerdictOptions {
+  readonly resource: pulumi.Resource;
+  readonly network: DeclaredNetwork;
+  readonly loaded: LoadedExperiment;
+  readonly facts?: Partial<ReadyCluster>;
+  readonly drift?: DriftPolicy | undefined;
+}
+
+/** Resolves once Pulumi has deployed all resources of a network. */
+const whenDeployed = ({ children }: DeclaredNetwork) => knownValue(children.map(({ resource }) => resource.urn));
+
+/** Reports pods that cannot start while Pulumi waits for them, and replaces those that are stuck with earlier settings. */
+export async function superviseDeployment({ resource, network, loaded }: ComponentRun): Promise<void> {
+  const connection = await clusterOf(network.target);
+  if (connection === undefined) return;
+  const session = sessionFor(resource);
+  await withStartupWatch({ ...session, connection, loaded }, session.signals.command, async (signals, images) => {
+    for (const image of [
+      ...network.plan.images.map(network.target.images),
+      ...imagesNamedIn(versionsOf(loaded.experiment)),
+    ])
+      images.add(image);
+    await Promise.race([whenDeployed(network), once(signals.children, "abort")]);
+    signals.children.throwIfAborted();
+  });
+}
+
+/** The deployment does not depend on this, so a failure causes only a warning. */
+export async function describeForSaving({ resource, network, loaded }: ComponentRun): Promise<void> {
+  await whenDeployed(network);
+  try {
+    const connection = await clusterOf(network.target);
+    const known = await knownValue({ rootSecret: network.rootSecret, members: network.members });
+    if (connection && known)
+      await storeNetworkDescription(placeOf({ target: { connection }, loaded }), { source: loaded.source, ...known });
+  } catch (error) {
+    await pulumi.log.warn(`\`orrery save\` will not find this network: ${apiErrorText(error)}`, resource);
+  }
+}
+
+/** Starts a run on a deployed network, and judges it. */
+export async function startAndJudge(inputs: ComponentRun) {
+  const { network, drift } = inputs;
+  const request = await contextOf(inputs, newRunId(new Date()));
+  const { results, loaded, run, reporter, signals } = request;
+  const place = placeOf(request);
+  const host: RunHost = {
+    rootSecret: async () => String(await knownValue(network.rootSecret)),
+    drift: () => allowedDifferences(network, request, drift === "allow"),
+    async prepare() {
+      await removeRunObjects(place);
+      if (drift === "restore") {
+        await restoreObjects(place, await driftOf(network, place));
+        await waitForRollouts(place, signals.command);
+      }
+      const objects = await knownValue(workloadObjects(network.workloadOf(loaded.experiment, run)));
+      return { objects: objects ?? [], followsSuccess: false };
+    },
+  };
+  const journal = await openJournal(results, loaded, run, reporter);
+  return verdictOf(await executeOnHost(host, { ...request, journal, drift }));
+}
+
+/** Judges a run whose Job Pulumi creates. Its description comes first, so that `orrery collect` works after an interruption. */
+export async function judgeDeclaredRun(inputs: ComponentRun, run: string) {
+  const { network, requirePass = false } = inputs;
+  const request = await contextOf(inputs, run);
+  const { results, loaded, target, reporter } = request;
+  const place = placeOf(request);
+  await knownValue(network.namespace);
+  const stored = await readDescription(place, run);
+  const folder = join(results, loaded.experiment.name, run);
+  if (stored === undefined ? existsSync(folder) : (stored.source ?? loaded.source) !== loaded.source)
+    throw new RunFailure(`the run ID ${run} was already used for another deployment or experiment. Choose a new one.`);
+  const description = stored ?? describeRun(loaded, target, { commit: await projectCommit(request, reporter) });
+  if (stored === undefined) await storeDescription(place, run, description);
+  await whenDeployed(network);
+  const drift = await allowedDifferences(network, request, !requirePass);
+  const environment = { ...description.environment, ...(drift.length > 0 && { drift }) };
+  const outcome = existsSync(folder)
+    ? await judgeRun(folder)
+    : await finishRun(request, { ...description, environment });
+  if (outcome === undefined) throw new RunFailure(`the conductor has no results of run ${run}. Choose a new ID.`);
+  return verdictOf(outcome);
+}
+
+async function contextOf({ resource, network, loaded, facts, results = "results" }: ComponentRun, run: string) {
+  const connection = await clusterOf(network.target);
+  if (connection === undefined) throw new RunFailure("a run needs a provider that deploys to a cluster");
+  await mkdir(results, { recursive: true });
+  const secrets = network.inputs.secretImages;
+  return {
+    ...sessionFor(resource),
+    target: { versions: {}, networkPolicyEnforced: false, ...facts, connection },
+    loaded: { ...loaded, source: textRedactor(secrets)(loaded.source) },
+    results: resolve(results),
+    run,
+    secrets,
+  };
+}
+
+/** The state is read again, because this update has changed it. The plugin keeps an object's inputs among its outputs. */
+async function driftOf({ name }: DeclaredNetwork, { config, namespace }: RunPlace): Promise<DriftedObject[]> {
+  const resources = stateOfNetwork(await resourcesInState(), name, namespace).map(({ outputs, ...resource }) => ({
+    ...resource,
+    outputs: Object(outputs),
+    inputs: Object(Object(outputs).__inputs),
+    isExternal: false,
+  }));
+  return await findDrift(config, resources);
+}
+
+async function allowedDifferences(
+  network: DeclaredNetwork,
+  request: RunContext,
+  isAllowed: boolean,
+): Promise<string[]> {
+  const place = placeOf(request);
+  const differences = describeDrift(await driftOf(network, place)).map(textRedactor(network.inputs.secretImages));
+  // The Job of a declared run has ended by now, so its own upgrade is expected.
+  const isOwnUpgrade =
+    network.children.some(({ type }) => type === workloadRunType) && upgradesMembers(request.loaded.experiment);
+  if (!isOwnUpgrade && (await hasUpgradedMembers(request.target.connection, place.namespace)))
+    differences.push("an earlier run has upgraded the members, which `pulumi up --refresh` undoes");
+  const fix =
+    'In a Run, `drift: "restore"` undoes changes by hand, and `drift: "allow"` states the differences in the verdict.';
+  requireAllowedDrift(request.loaded.experiment.name, differences, isAllowed ? "allow" : undefined, fix);
+  return differences;
+}
+
+const verdictOf = ({ summary, reports }: RunOutcome) => ({
+  verdict: summary.verdict,
+  conclusion: conclusion(summary),
+  metrics: JSON.stringify(summary.metrics),
+  report: reports.html,
+});

@@ -1,0 +1,31 @@
+/** Serves `Network` and `Run` to Pulumi programs in any language. bin/pulumi-resource-orrery starts it. */
+
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import * as pulumi from "@pulumi/pulumi";
+import { AsyncComponent } from "../../stacks/component/async-component.ts";
+import { knownValue } from "../../stacks/component/inputs.ts";
+import { sourceRoot } from "../../toolchain/source-root.ts";
+import { Network, Run } from "../components.ts";
+
+const schema = readFileSync(join(sourceRoot, "library/pulumi/schema.json"), "utf8");
+const { version, resources } = JSON.parse(schema);
+
+/** One process serves a whole update, so a run finds its network by the URN. */
+const networks = new Map<unknown, Network>();
+pulumi.runtime.registerResourceModule("orrery", "index", {
+  construct: (name, type, urn) => networks.get(urn) ?? new pulumi.ComponentResource(type, name, {}, { urn }),
+});
+
+async function construct(name: string, type: string, inputs: pulumi.Inputs, options: pulumi.ComponentResourceOptions) {
+  if (!Object.hasOwn(resources, type)) throw new Error(`the package orrery has no resource ${type}`);
+  const network = await knownValue(inputs.network);
+  const component =
+    type === "orrery:index:Run" ? new Run(name, { ...inputs, network }, options) : new Network(name, inputs, options);
+  await AsyncComponent.finished<unknown>(component);
+  if (component instanceof Network) networks.set(await knownValue(component.urn), component);
+  const outputs = Object.keys(resources[type].properties).map((key) => [key, Reflect.get(component, key)]);
+  return { urn: component.urn, state: Object.fromEntries(outputs) };
+}
+
+await pulumi.provider.main({ version, schema, construct }, process.argv.slice(2));

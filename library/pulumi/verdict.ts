@@ -1,0 +1,87 @@
+/** Keeps a verdict in the stack's state, and fails the update unless it is a pass. See docs/decisions/0052-a-run-is-a-component.md. */
+
+import * as k8s from "@pulumi/kubernetes";
+import * as pulumi from "@pulumi/pulumi";
+import { z } from "zod";
+import { shortHash } from "../../components/kubernetes/short-hash.ts";
+import { RunFailure } from "../../schema/errors.ts";
+import { stringifyExactJson } from "../../schema/files/exact-numbers.ts";
+import type { Summary } from "../../schema/results/summary.ts";
+import type { DeclaredNetwork } from "../../stacks/component/declare-network.ts";
+import { knownValue, unknownOutput } from "../../stacks/component/inputs.ts";
+import { dataInState } from "../../stacks/component/network-state.ts";
+import { isMocked } from "../../targets/providers.ts";
+
+const storedSchema = z.object({
+  /** Identifies everything that the run has tested. */
+  fingerprint: z.string(),
+  verdict: z.enum(["pass", "fail", "invalid"]),
+  conclusion: z.string(),
+  metrics: z.string(),
+  report: z.string(),
+});
+export type StoredVerdict = z.output<typeof storedSchema>;
+export type Metrics = Summary["metrics"];
+
+export interface VerdictOptions {
+  /** If true, any verdict but a pass fails the update and holds back the resources that depend on the run. */
+  readonly requirePass?: boolean;
+  /** The folder for the results. @default "results" */
+  readonly results?: string;
+}
+
+interface VerdictRequest {
+  readonly parent: pulumi.Resource;
+  readonly name: string;
+  readonly network: DeclaredNetwork;
+  /** The values whose change makes a stored verdict obsolete. */
+  readonly tested: pulumi.Input<unknown>;
+  judge(): Promise<Omit<StoredVerdict, "fingerprint">>;
+}
+
+/** The runs of this program that have started. */
+const started = new Set<Promise<unknown>>();
+
+/** @returns undefined in a preview if the update is going to start a run */
+export async function declareVerdict({
+  parent,
+  name,
+  network,
+  tested,
+  judge,
+}: VerdictRequest): Promise<StoredVerdict | undefined> {
+  const objectName = `verdict-${name}`;
+  // The root secret keeps secret inputs from being guessed, and the folder differs between checkouts.
+  const values = await knownValue([network.rootSecret, tested]);
+  const fingerprint = values && shortHash(stringifyExactJson(values).replaceAll(`${process.cwd()}/`, ""), 32);
+  const stored = storedSchema.safeParse(dataInState(network.state, "ConfigMap", objectName)).data;
+  // An invalid run says nothing about the network, so the next update repeats it.
+  let result = stored?.fingerprint === fingerprint && stored?.verdict !== "invalid" ? stored : undefined;
+  if (result === undefined && fingerprint !== undefined && !pulumi.runtime.isDryRun() && !isMocked()) {
+    const judged = judge();
+    started.add(judged);
+    result = { fingerprint, ...(await judged) };
+  }
+  if (!isMocked()) await showVerdict(result, parent);
+  const metadata = { name: objectName, namespace: network.namespace };
+  const data = result ?? { fingerprint: fingerprint ?? unknownOutput<string>(), verdict: unknownOutput<string>() };
+  const options = { parent, provider: network.target.provider, transformations: network.ofConfigMaps };
+  await knownValue(new k8s.core.v1.ConfigMap(`${name}-verdict`, { metadata, data }, options).id);
+  return result;
+}
+
+const verdictText = ({ verdict, conclusion, report }: StoredVerdict): string =>
+  `${verdict.toUpperCase()}: ${conclusion} See ${report}`;
+
+async function showVerdict(result: StoredVerdict | undefined, resource: pulumi.Resource): Promise<void> {
+  if (result === undefined) await pulumi.log.info("the update starts a new run; a preview sends no load", resource);
+  else await (result.verdict === "pass" ? pulumi.log.info : pulumi.log.warn)(verdictText(result), resource);
+}
+
+/** @throws RunFailure during an update, unless the verdict is a pass */
+export async function requirePassed(name: string, result: StoredVerdict | undefined): Promise<void> {
+  if (result === undefined || result.verdict === "pass" || pulumi.runtime.isDryRun()) return;
+  // The error can end the update, so the other runs store their verdicts first.
+  await Promise.allSettled(started);
+  throw new RunFailure(`run ${name}: ${verdictText(result)}`);
+}

@@ -1,0 +1,62 @@
+import * as pulumi from "@pulumi/pulumi";
+import { EnvironmentError, InputError, messageOf, RunFailure } from "../../schema/errors.ts";
+import { knownValue } from "./inputs.ts";
+
+export interface ComponentSteps<Data> {
+  /** Declares the children, once the component's dependencies exist. The outputs come from its result. */
+  declare(component: pulumi.ComponentResource): Promise<Data>;
+  /** Holds back the resources that depend on the component, and fails the update if it throws. */
+  finish?(data: Data, component: pulumi.ComponentResource): Promise<void>;
+}
+
+/** A component that must wait for its inputs, the stack's state or the cluster before it can declare its children. */
+export class AsyncComponent<Data> extends pulumi.ComponentResource {
+  readonly #declared: Promise<Data>;
+  readonly #finished: Promise<unknown>;
+
+  constructor(type: string, name: string, steps: ComponentSteps<Data>, opts?: pulumi.ComponentResourceOptions) {
+    super(type, name, {}, opts);
+    const fail = (error: unknown) => throwForPulumi(error, name);
+    this.#declared = knownValue(this.urn)
+      .then(() => steps.declare(this))
+      .catch(fail);
+    this.#finished = this.#declared.then((data) => steps.finish?.(data, this)).catch(fail);
+  }
+
+  /** Returns what a component has declared, once it has finished. */
+  static async finished<Data>(component: AsyncComponent<Data>): Promise<Data> {
+    await component.#finished;
+    return await component.#declared;
+  }
+
+  /** Pulumi waits for this method before it registers a resource that depends on the component. */
+  protected override async initialize(): Promise<void> {
+    await undefined; // The constructor of the base class calls it before the fields exist.
+    await this.#finished;
+  }
+
+  protected output<Value>(select: (data: Data) => pulumi.Input<Value>): pulumi.Output<Value> {
+    return pulumi.output(this.#declared.then(select)) as pulumi.Output<Value>;
+  }
+
+  /** The pending registration also keeps the program from ending before the children are declared. */
+  protected publish(outputs: pulumi.Inputs): void {
+    this.registerOutputs(this.#finished.then(() => outputs));
+  }
+}
+
+const ignore = (): void => undefined;
+
+/**
+ * Throws an expected error in a form that Pulumi prints without a stack trace.
+ *
+ * @param component Its arguments override the experiment, so errors name it instead of `--set`
+ */
+export function throwForPulumi(error: unknown, component?: string): never {
+  if (![InputError, EnvironmentError, RunFailure].some((type) => error instanceof type)) throw error;
+  const message = messageOf(error).replaceAll(/^--set(?= )/gm, component ?? "--set");
+  // The error rejects every output. For each of them, Pulumi would prefix the message, and Node.js would print a warning.
+  process.off("rejectionHandled", ignore).on("rejectionHandled", ignore);
+  const failure = Object.assign(new pulumi.RunError(message), { cause: error, stack: message });
+  throw Object.defineProperty(failure, "message", { get: () => message, set: ignore });
+}

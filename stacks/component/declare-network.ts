@@ -1,0 +1,102 @@
+/** Declares a network so that an update keeps its data. Orrery's own program and the public components all use this. */
+
+import { randomBytes } from "node:crypto";
+import * as pulumi from "@pulumi/pulumi";
+import type { ClusterTarget, TargetTraits } from "../../components/cluster-target.ts";
+import { isRootSecret } from "../../components/kubernetes/identity.ts";
+import type { Program } from "../../components/kubernetes/program.ts";
+import { namespaceOf } from "../../components/names.ts";
+import type { DeploymentPlan } from "../../components/plan.ts";
+import type { SimulationArgs } from "../../components/simulation.ts";
+import { declareSimulation } from "../../components/simulation.ts";
+import { bundleProjectCode } from "../../components/systems.ts";
+import { EnvironmentError } from "../../schema/errors.ts";
+import type { LoadedExperiment } from "../../schema/load.ts";
+import type { StateResources } from "../../targets/providers.ts";
+import { isMocked, resourcesInState } from "../../targets/providers.ts";
+import type { TransferOptions } from "../restore/transfer-progress.ts";
+import { sampleSecret } from "../sample.ts";
+import { prepareInitialData } from "./initial-data.ts";
+import { InputResolver, inputSecretPath, knownValue, unknownOutput } from "./inputs.ts";
+import { childNamesOf, dataInState, stateOfNetwork } from "./network-state.ts";
+import { clusterOf, withMutableConfigMaps } from "./provider-access.ts";
+import { planFromState, planOnVolumes } from "./stored-data.ts";
+
+export interface NetworkRequest extends Omit<SimulationArgs, "experiment" | "target" | "rootSecret"> {
+  readonly loaded: Pick<LoadedExperiment, "experiment" | "assumed">;
+  readonly traits: TargetTraits;
+  /** It is called once the plan is known to lose no data. */
+  createTarget(plan: DeploymentPlan, isDeployed: boolean): Promise<ClusterTarget>;
+  /** By default, a random one is generated once and kept in a Secret. */
+  readonly rootSecret?: pulumi.Output<string> | undefined;
+  readonly inputs?: InputResolver;
+  /** The component's `dependsOn`, which may create the Secrets that the experiment names. */
+  readonly dependsOn?: pulumi.ResourceOptions["dependsOn"];
+  /** Reports and interrupts the filling of volumes. By default, Pulumi prints the progress. */
+  readonly transfer?: TransferOptions | undefined;
+}
+
+export type DeclaredNetwork = Awaited<ReturnType<typeof declareNetwork>>;
+
+/** @throws InputError or EnvironmentError if the experiment cannot be deployed. In that case nothing is changed. */
+export async function declareNetwork(parent: pulumi.Resource, component: string, request: NetworkRequest) {
+  const { loaded, traits, inputs = new InputResolver() } = request;
+  const stackState = await resourcesInState();
+  const state = stateOfNetwork(stackState, component, namespaceOf(loaded.experiment.name));
+  const { name, prefix } = childNamesOf(component, state, stackState);
+  const recorded = planFromState(loaded, traits, state, inputs.hasUnknowns);
+  const projectCode = await bundleProjectCode(recorded.experiment);
+  const target = await request.createTarget(recorded, state.length > 0);
+  const connect = async () => {
+    const cluster = await clusterOf(target);
+    return cluster && (await import("../../targets/kube-client.ts")).kubeConfigOf(cluster);
+  };
+  const { plan, prepare } = await planOnVolumes(loaded, recorded, state.length > 0 ? connect : undefined);
+  const fillVolumes = request.fillVolumes ?? (await prepareInitialData(plan, connect, request.transfer));
+  const isPreview = pulumi.runtime.isDryRun();
+  if (!isPreview) await prepare();
+
+  const children: pulumi.ResourceTransformationArgs[] = [];
+  const awaitsSecrets = isPreview && (await hasPendingResource(request.dependsOn));
+  const ofConfigMaps = await withMutableConfigMaps(name, target.provider, parent);
+  const declared = declareSimulation(parent, name, {
+    deployed: { ...plan.deployed, keepsSizes: isPreview },
+    ...projectCode,
+    ...request,
+    experiment: plan.experiment,
+    target,
+    fillVolumes,
+    rootSecret: request.rootSecret ?? ((program) => keepRootSecret(program, state)),
+    prefix,
+    secretData: (path) => (path === inputSecretPath ? inputs.secretData : awaitsSecrets ? unknownOutput() : undefined),
+    transformations: [...ofConfigMaps, (child) => void children.push(child), inputs.transformation],
+  });
+  return { ...declared, name, plan, target, state, inputs, children, ofConfigMaps };
+}
+
+/** Returns true if a preview creates or replaces one of the resources, or does not know them. */
+async function hasPendingResource(dependsOn: NetworkRequest["dependsOn"] = []): Promise<boolean> {
+  const resources = await knownValue(dependsOn);
+  const ids = [resources ?? []].flat().flatMap((one) => (pulumi.CustomResource.isInstance(one) ? [one.id] : []));
+  return resources === undefined || (await knownValue(ids)) === undefined;
+}
+
+/** Generates a root secret for a new network, and stores it in a Secret from which later updates read it. */
+function keepRootSecret(program: Program, state: StateResources): pulumi.Output<string> {
+  const value = isMocked() ? sampleSecret : storedOrNewRootSecret(state);
+  const secret = program.secret("root-secret", "root-secret", { value: pulumi.secret(value) });
+  // No key may exist before the secret that it is derived from is stored.
+  return pulumi.secret(secret.urn.apply(() => value));
+}
+
+function storedOrNewRootSecret(state: StateResources): string {
+  const stored = dataInState(state, "Secret", "root-secret");
+  const hasMembers = state.some(({ type }) => type.endsWith(":StatefulSet"));
+  if (stored === undefined && !hasMembers) return randomBytes(32).toString("hex");
+  const value = Buffer.from(stored?.value ?? "", "base64").toString();
+  if (isRootSecret(value)) return value;
+  throw new EnvironmentError(
+    "The stack's state lacks the root secret of the deployed network.",
+    "Pass it as `rootSecret`, or destroy the network.",
+  );
+}

@@ -1,0 +1,74 @@
+/** Plans a stack update that keeps the stored data usable. */
+
+import type { KubeConfig } from "@kubernetes/client-node";
+import * as pulumi from "@pulumi/pulumi";
+import type { TargetTraits } from "../../components/cluster-target.ts";
+import { parseDeployedObjects } from "../../components/kubernetes/deployed.ts";
+import { withDeployedClaimNames } from "../../components/kubernetes/stored-data.ts";
+import { namespaceOf } from "../../components/names.ts";
+import type { DeploymentPlan } from "../../components/plan.ts";
+import { planDeployment } from "../../components/plan.ts";
+import type { LoadedExperiment } from "../../schema/load.ts";
+import type { DataChange } from "../../schema/results/preview.ts";
+import type { StateResources } from "../../targets/providers.ts";
+import { refuseDataLoss } from "../data-loss.ts";
+
+type Loaded = Pick<LoadedExperiment, "experiment" | "assumed">;
+
+const refuse = (changes: readonly DataChange[]) =>
+  refuseDataLoss(changes, { override: `pulumi destroy --stack ${pulumi.getStack()}` });
+
+/**
+ * @param hasUnknowns True if a preview lacks values. The update then decides whether the inputs of `setup` have changed.
+ * @throws InputError that lists every field whose change would lose data
+ */
+export function planFromState(
+  loaded: Loaded,
+  traits: TargetTraits,
+  state: StateResources,
+  hasUnknowns: boolean,
+): DeploymentPlan {
+  const plan = planDeployment(loaded, traits, parseDeployedObjects(state.map(({ outputs }) => outputs)));
+  if (hasUnknowns) return { ...plan, changes: [] };
+  refuse(plan.changes);
+  return plan;
+}
+
+/**
+ * Completes a plan with what only the cluster knows. It changes nothing itself.
+ *
+ * @returns the plan, and a `prepare` function that makes volumes outlive their StatefulSets and expands those that the
+ * plan enlarges
+ * @throws InputError if a volume cannot grow
+ */
+export async function planOnVolumes(
+  loaded: Loaded,
+  recorded: DeploymentPlan,
+  connect: (() => Promise<KubeConfig | undefined>) | undefined,
+): Promise<{ readonly plan: DeploymentPlan; readonly prepare: () => Promise<void> }> {
+  const { deployed, wanted, changes, traits } = recorded;
+  // An interrupted update may have left volumes without their StatefulSet.
+  const lacksSets = wanted.volumes.some(
+    ({ set }) => set !== undefined && !deployed.sets.some(({ name }) => name === set),
+  );
+  const needsCluster = lacksSets || changes.length > 0 || deployed.sets.some(({ deletesVolumes }) => deletesVolumes);
+  const config = needsCluster ? await connect?.() : undefined;
+  if (config === undefined) return { plan: recorded, prepare: async () => undefined };
+  // Imported lazily, because it loads slowly.
+  const { dataChangesOnCluster, growVolumes, readDeployedObjects, retainVolumes } = await import(
+    "../../targets/volumes.ts"
+  );
+  const place = { config, namespace: namespaceOf(loaded.experiment.name) };
+  const plan = lacksSets
+    ? planDeployment(loaded, traits, { ...deployed, claims: (await readDeployedObjects(place)).claims })
+    : recorded;
+  const data = withDeployedClaimNames(plan.deployed, plan.wanted);
+  refuse(await dataChangesOnCluster(place, plan.known, data));
+  return {
+    plan,
+    prepare: async () => {
+      await retainVolumes(place);
+      await growVolumes(place, data.volumes);
+    },
+  };
+}
