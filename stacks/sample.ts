@@ -50,9 +50,10 @@ export async function sampleGraph(experiment: Experiment, settings: SampleSettin
   const projectCode = await bundleProjectCode(experiment);
   const graph = render(
     () => {
+      const target = sampleTarget(settings.target);
       declareSimulation(new pulumi.ComponentResource(simulationType, "simulation"), "simulation", {
         experiment,
-        target: sampleTarget(settings.target),
+        target,
         rootSecret: pulumi.secret(settings.rootSecret ?? sampleSecret),
         fillVolumes: async () => undefined, // Nothing is deployed.
         ...projectCode,

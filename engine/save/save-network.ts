@@ -3,7 +3,7 @@
 import { allFinished } from "../../analysis/all-finished.ts";
 import type { TargetConnection } from "../../components/cluster-target.ts";
 import { namespaceOf } from "../../components/names.ts";
-import { EnvironmentError, fileInputError, messageOf } from "../../schema/errors.ts";
+import { EnvironmentError, fileInputError, messageOf, RunFailure } from "../../schema/errors.ts";
 import type { Experiment } from "../../schema/experiment.ts";
 import type { SampleCheck } from "../../schema/saved/api.ts";
 import { layoutOf, savedNetworkOf } from "../../schema/saved/layout.ts";
@@ -74,7 +74,8 @@ async function saveStoppedNetwork(request: SaveRequest, network: DeployedNetwork
     const { lost, unknown } = await restarted
       .then(() => conductor.checkSample(content.manifest))
       .catch((error: unknown): SampleCheck => ({ unknown: messageOf(error) }));
-    if (lost !== undefined) refuse(`after their restart, ${lost}.`, offVolumeFix);
+    if (lost !== undefined)
+      throw new RunFailure(`${stack.name} was not saved: after the members' restart, ${lost}.\n  ${offVolumeFix}`);
     if (unknown !== undefined) reporter.warn(`${path} is written, but its sample could not be checked: ${unknown}`);
     return content;
   });

@@ -21,7 +21,7 @@ const command = (...args: string[]) => orrery(args, cluster.environment());
 
 describe.skipIf(!cluster.available)("a deployed network", () => {
   test("that was changed by hand runs only if the changes are allowed or restored", async () => {
-    const { name, args, shell, folder } = await testNetwork(aging);
+    const { name, args, shell, folder } = await testNetwork(aging, "network.env.NOTE=planned");
     const run = (...flags: string[]) =>
       runExperiment([...args(), "--results", folder, ...flags], cluster.environment());
     const member = { namespace: namespaceOf(name), name: "member" };
@@ -44,13 +44,13 @@ describe.skipIf(!cluster.available)("a deployed network", () => {
     expectVerdict(allowed, "pass");
     expect(await succeed("report", name, "--results", folder)).toMatch(/differed\s+from\s+the\s+experiment.*EXTRA/s);
 
-    await setVariable("MIGRATION", "other");
+    await setVariable("NOTE", "other");
     await core.deleteNamespacedService(member);
     const settings = await storedSettings(`${name}-local`);
     const refused = await command("run", ...args("seed=7"), "--results", folder);
-    expect(refused.code).toBe(4);
+    expect(refused.code).toBe(3);
     for (const text of [refused.stderr, await succeed("preview", ...args("seed=7"))]) {
-      expect(text).toContain('env[MIGRATION].value is "other" (planned: "none")');
+      expect(text).toContain('env[NOTE].value is "other" (planned: "planned")');
       expect(text).toContain("Service member is missing");
     }
     expect(await storedSettings(`${name}-local`)).toEqual(settings);
@@ -69,7 +69,7 @@ describe.skipIf(!cluster.available)("a deployed network", () => {
       "-c",
       "import os; print(os.environ)",
     );
-    expect(variables).toContain("'MIGRATION': 'none'");
+    expect(variables).toContain("'NOTE': 'planned'");
     expect(variables).not.toContain("EXTRA");
   });
 
@@ -110,7 +110,7 @@ describe.skipIf(!cluster.available)("a deployed network", () => {
       coreApi(cluster.config()).readNamespacedPod({ namespace: namespaceOf(name), name: "member-0" });
     const { metadata } = await readPod();
     expect(await command("save", name, file)).toMatchObject({
-      code: 4,
+      code: 3,
       stderr: expect.stringContaining("hold no data"),
     });
     expect((await readPod()).metadata).toEqual(metadata);
@@ -118,7 +118,7 @@ describe.skipIf(!cluster.available)("a deployed network", () => {
     await shell("echo configuration > /data/unrelated");
     expect(await command("save", name, file)).toMatchObject({
       code: 4,
-      stderr: expect.stringMatching(/after their restart.*lost/),
+      stderr: expect.stringMatching(/after the members' restart.*lost/),
     });
     expect(existsSync(file)).toBe(false);
   });
