@@ -47,7 +47,7 @@ export interface ParallelOptions {
 }
 
 /** Returns the session of a program, whose child processes get no interrupt from a terminal. */
-export const sessionOf = (reporter: Reporter, signal = new AbortController().signal): Session => ({
+export const sessionOf = (reporter: Reporter, signal: AbortSignal = new AbortController().signal): Session => ({
   reporter,
   signals: { command: signal, children: signal },
 });
