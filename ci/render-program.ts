@@ -55,7 +55,7 @@ process.on("message", async (request: ProgramRequest) => {
   process.send?.(
     await renderProgram(request).then(
       (graph) => ({ graph }),
-      (error: unknown) => ({ error: messageOf(error) }),
+      (error: unknown) => ({ error: pulumi.RunError.isInstance(error) ? error.message : messageOf(error) }),
     ),
   );
 });

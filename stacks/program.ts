@@ -28,8 +28,26 @@ export async function deployExperiment(loaded: LoadedExperiment, more: Pick<Netw
   return { namespace, endpoints, members, readyReplicas, conductor, urls };
 }
 
-/** Returns the settings that select a cluster in the stack's configuration. */
-export function configuredSettings(): TargetSettings {
+const clusterKeys = ["target", "context", "images", "options"];
+const ownKeys = [
+  "experiment",
+  "set",
+  "rootSecret",
+  "run",
+  "requirePass",
+  "expires",
+  "activeRun",
+  "createdBy",
+  "slotOf",
+];
+
+/**
+ * Returns the settings that select a cluster in the stack's configuration.
+ *
+ * @param otherKeys The further `orrery:` keys that the caller reads
+ */
+export function configuredSettings(otherKeys: readonly string[] = []): TargetSettings {
+  requireKnownKeys([...clusterKeys, ...otherKeys]);
   const config = new pulumi.Config("orrery");
   const context = config.get("context");
   const texts = (key: string) => mapLeaves(config.getObject(key) ?? {}, String) as Record<string, string>;
@@ -38,7 +56,7 @@ export function configuredSettings(): TargetSettings {
 
 /** Describes an experiment's network on the cluster that the stack's configuration selects. */
 export async function configuredNetwork(loaded: LoadedExperiment): Promise<NetworkRequest> {
-  requireKnownKeys();
+  const settings = configuredSettings(ownKeys);
   const config = new pulumi.Config("orrery");
   const rootSecret = config.requireSecret("rootSecret").apply((secret) => {
     if (!isRootSecret(secret)) {
@@ -47,7 +65,6 @@ export async function configuredNetwork(loaded: LoadedExperiment): Promise<Netwo
     return secret;
   });
   const expires = config.get("expires");
-  const settings = configuredSettings();
   const program = await targetProgram(config.get("target") ?? "local");
   return {
     loaded,
@@ -61,22 +78,7 @@ export async function configuredNetwork(loaded: LoadedExperiment): Promise<Netwo
 }
 
 /** @throws EnvironmentError for unknown `orrery:` configuration keys, which would have no effect */
-function requireKnownKeys(): void {
-  const known = [
-    "experiment",
-    "set",
-    "target",
-    "context",
-    "images",
-    "options",
-    "rootSecret",
-    "run",
-    "requirePass",
-    "expires",
-    "activeRun",
-    "createdBy",
-    "slotOf",
-  ];
+function requireKnownKeys(known: readonly string[]): void {
   const keys = Object.keys(pulumi.runtime.allConfig()).filter((key) => key.startsWith("orrery:"));
   const unknown = keys.filter((key) => !known.includes(key.replace("orrery:", "")));
   if (unknown.length > 0) {

@@ -181,6 +181,13 @@ export const suites = {
   },
   /** A short report card in two slots, from the network that the latest release saved. */
   card: { level: "ci", include: e2e("card"), setup: ["cluster"], covers: ["engine/studies", "stacks/restore"] },
+  /** The components in a user's own program, with plain `pulumi`. */
+  pulumi: {
+    level: "ci",
+    include: e2e("pulumi"),
+    setup: ["cluster"],
+    covers: ["library/pulumi", "stacks", "examples/pulumi", "bin"],
+  },
   /** The package as users install it. */
   package: {
     level: "ci",
@@ -326,13 +333,6 @@ export const suites = {
   },
   /** Changes by hand, collection from another machine, a resumed sweep, and data outside the volume. */
   ownership: { level: "all", include: e2e("ownership"), setup: ["cluster"], covers: ["engine/{network,save}"] },
-  /** The components in a user's own program, with plain `pulumi`. */
-  pulumi: {
-    level: "all",
-    include: e2e("pulumi"),
-    setup: ["cluster"],
-    covers: ["library/pulumi", "stacks", "examples/pulumi", "bin"],
-  },
   /** Runs and searches in which the user's connector throws, or a driver is killed. */
   "driver-failures": {
     level: "all",

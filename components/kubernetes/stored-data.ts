@@ -269,5 +269,5 @@ export const dataLossProblems = (changes: readonly DataChange[], discard: string
     .map(({ field, before, reason }) => ({
       path: field,
       rule: reason,
-      fix: `${isOriginField(field) ? "Give the experiment another name" : `Write ${before} again`}, or use ${discard}, which first destroys the deployed experiment with all its data.`,
+      fix: `${isOriginField(field) ? "Give the experiment another name" : `Write ${before} again`}, or use ${discard}, which destroys the deployed experiment with all its data.`,
     }));

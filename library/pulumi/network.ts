@@ -10,12 +10,14 @@ import { pendingValue } from "../../schema/files/pending-values.ts";
 import type { Changes, ExperimentLoader, LoadedExperiment, ParseOptions } from "../../schema/load.ts";
 import { experimentLoader, objectLoader, writtenFormOf } from "../../schema/load.ts";
 import type { ComponentSteps } from "../../stacks/component/async-component.ts";
+import { throwForPulumi } from "../../stacks/component/async-component.ts";
 import type { DeclaredNetwork } from "../../stacks/component/declare-network.ts";
 import { declareNetwork } from "../../stacks/component/declare-network.ts";
 import { InputResolver } from "../../stacks/component/inputs.ts";
 import { NetworkResource } from "../../stacks/component/network-resource.ts";
 import { isMocked } from "../../targets/providers.ts";
 import { overridesOf } from "../overrides.ts";
+import { requireKnownArguments } from "./arguments.ts";
 import type { ChosenCluster } from "./cluster.ts";
 
 /** The arguments of a {@link Network}. Each one after `name` overrides a field of the experiment. */
@@ -38,6 +40,17 @@ export interface NetworkInputs {
   readonly rootSecret?: pulumi.Input<string>;
 }
 
+const networkArguments = {
+  file: true,
+  experiment: true,
+  name: true,
+  replicas: true,
+  image: true,
+  env: true,
+  set: true,
+  rootSecret: true,
+} as const;
+
 export interface PreparedNetwork extends DeclaredNetwork, Pick<ChosenCluster, "facts"> {
   /** Loads the network's experiment with further fields. */
   load(fields?: Fields, options?: ParseOptions): LoadedExperiment;
@@ -47,8 +60,13 @@ export interface PreparedNetwork extends DeclaredNetwork, Pick<ChosenCluster, "f
 
 type Fields = Readonly<Record<string, unknown>>;
 
+interface AnnouncedRun {
+  readonly name: string;
+  readonly fields: Fields;
+}
+
 /** The faults and actions of each network's runs, which decide what is deployed besides the members. */
-export const announcedRuns = new WeakMap<pulumi.Resource, Fields[]>();
+export const announcedRuns = new WeakMap<pulumi.Resource, AnnouncedRun[]>();
 
 /** Returns a resource's name in the form that Kubernetes accepts. */
 export const kebabCase = (name: string): string =>
@@ -78,6 +96,7 @@ async function declare(
   args: NetworkInputs,
   opts: pulumi.ComponentResourceOptions = {},
 ): Promise<PreparedNetwork> {
+  requireKnownArguments(name, args, networkArguments);
   if (opts.aliases?.length && args.name === undefined)
     throw fileInputError(
       name,
@@ -108,14 +127,18 @@ async function declare(
 /** Adds the faults and actions of all runs to an experiment, so that its deployment supports them. */
 async function withAnnouncedRuns(
   experiment: Experiment,
-  runs: readonly Fields[],
+  runs: readonly AnnouncedRun[],
   load: PreparedNetwork["load"],
   inputs: InputResolver,
 ): Promise<Experiment> {
   const all = [experiment];
-  for (const fields of runs) {
-    // The rules across fields are skipped, because each run validates its faults together with its own workload.
-    all.push(load(Object(await inputs.resolve(fields)), { recorded: true }).experiment);
+  for (const { name, fields } of runs) {
+    try {
+      // The rules across fields are skipped, because each run validates its faults together with its own workload.
+      all.push(load(Object(await inputs.resolve(fields)), { recorded: true }).experiment);
+    } catch (error) {
+      throwForPulumi(error, name);
+    }
   }
   return {
     ...experiment,

@@ -11,27 +11,40 @@ import { AsyncComponent } from "../../stacks/component/async-component.ts";
 import { InputResolver, unknownOutput } from "../../stacks/component/inputs.ts";
 import type { RunChanges } from "../network-types.ts";
 import { fieldsOfRun } from "../overrides.ts";
-import { announcedRuns, kebabCase, type Network, type PreparedNetwork } from "./network.ts";
+import { requireKnownArguments } from "./arguments.ts";
+import { announcedRuns, kebabCase, Network, type PreparedNetwork } from "./network.ts";
 import type { Metrics, StoredVerdict, VerdictOptions } from "./verdict.ts";
 import { declareVerdict, requirePassed } from "./verdict.ts";
 
-/** The arguments of a {@link Run}. `faults`, `actions`, `objectives` and each field of `workload` replace those of the experiment. */
+/** The arguments of a {@link Run}. */
 export interface RunInputs extends VerdictOptions {
   /** The network to test. */
   readonly network: Network;
-  /** The faults. The network is prepared for them, so they cannot depend on its outputs. */
+  /** Replaces the experiment's faults. The network is prepared for them, so they cannot depend on its outputs. */
   readonly faults?: pulumi.Input<RunChanges["faults"]>;
-  /** The actions, such as upgrades. They cannot depend on the network's outputs either. */
+  /** Replaces the experiment's actions, such as upgrades. They cannot depend on the network's outputs either. */
   readonly actions?: pulumi.Input<RunChanges["actions"]>;
-  /** The objectives. */
+  /** Replaces the experiment's objectives. */
   readonly objectives?: pulumi.Input<RunChanges["objectives"]>;
-  /** Fields of the workload, such as `phases`. */
+  /** Replaces single fields of the experiment's workload, such as `phases`. */
   readonly workload?: pulumi.Input<RunChanges["workload"]>;
   /** Any values whose change starts a new run. */
   readonly triggers?: pulumi.Input<readonly pulumi.Input<unknown>[]>;
-  /** What to do with changes that were made by hand in the cluster. @default the run is refused */
+  /** `restore` undoes the changes that were made by hand in the cluster, and `allow` states them in the verdict. @default the run is refused */
   readonly drift?: DriftPolicy;
 }
+
+const runArguments = {
+  network: true,
+  faults: true,
+  actions: true,
+  objectives: true,
+  workload: true,
+  triggers: true,
+  drift: true,
+  requirePass: true,
+  results: true,
+} as const;
 
 /** A run of load and faults, which ends in a verdict. It is repeated when the network or its own inputs change. `requirePass` is true by default. */
 export class Run extends AsyncComponent<StoredVerdict | undefined> {
@@ -51,7 +64,7 @@ export class Run extends AsyncComponent<StoredVerdict | undefined> {
       finish: async (result) => (requirePass ? await requirePassed(name, result) : undefined),
     };
     super("orrery:index:Run", name, steps, opts);
-    announcedRuns.get(network)?.push({ faults: faults ?? [], actions: actions ?? [] });
+    announcedRuns.get(network)?.push({ name, fields: { faults: faults ?? [], actions: actions ?? [] } });
     this.publish({ verdict: this.verdict, conclusion: this.conclusion, report: this.report });
   }
 
@@ -64,6 +77,9 @@ export class Run extends AsyncComponent<StoredVerdict | undefined> {
 
 async function declare(parent: pulumi.Resource, name: string, args: RunInputs): Promise<StoredVerdict | undefined> {
   const { faults, actions, objectives, workload, triggers } = args;
+  requireKnownArguments(name, args, runArguments);
+  if (!(args.network instanceof Network))
+    throw fileInputError(name, "a Run needs the Network that it tests.", "Pass it as `network`.");
   const network = await AsyncComponent.finished(args.network);
   const inputs = new InputResolver();
   const changes = await inputs.resolve({ faults, actions, objectives, workload });

@@ -47,14 +47,23 @@ export class AsyncComponent<Data> extends pulumi.ComponentResource {
 
 const ignore = (): void => undefined;
 
+/** The stack settings that take the place of the command's options. */
+const settingOfOption = new Map([
+  ["--target", "orrery:target"],
+  ["--context", "orrery:context"],
+  ["--target-option", "orrery:options"],
+  ["--image", "orrery:images"],
+]);
+
 /**
  * Throws an expected error in a form that Pulumi prints without a stack trace.
  *
  * @param component Its arguments override the experiment, so errors name it instead of `--set`
  */
-export function throwForPulumi(error: unknown, component?: string): never {
+export function throwForPulumi(error: unknown, component = "orrery:set"): never {
   if (![InputError, EnvironmentError, RunFailure].some((type) => error instanceof type)) throw error;
-  const message = messageOf(error).replaceAll(/^--set(?= )/gm, component ?? "--set");
+  const origins = new Map([...settingOfOption, ["--set", component]]);
+  const message = messageOf(error).replaceAll(/^--[a-z-]+/gm, (option) => origins.get(option) ?? option);
   // The error rejects every output. For each of them, Pulumi would prefix the message, and Node.js would print a warning.
   process.off("rejectionHandled", ignore).on("rejectionHandled", ignore);
   const failure = Object.assign(new pulumi.RunError(message), { cause: error, stack: message });

@@ -71,9 +71,16 @@ describe.skipIf(!cluster.available)("Orrery installed in a user's project", () =
     await runFirst("empty", `packed-${process.pid}`);
   });
 
-  test("the guide's test file runs two networks at once, and leaves no namespace or open handle", async () => {
-    const [, code] = /```ts\n(.*?)```/s.exec(await readFile("docs/guides/from-a-test.md", "utf8")) ?? [];
-    const handleCheck = `const before = process.getActiveResourcesInfo();
+  test("the command that `orrery init` prints works", async () => {
+    const { stdout } = await mustSucceed("empty", "npx", "orrery", "init", "kv.yaml");
+    const [, command = ""] = /is ready for: (.*)/.exec(stdout) ?? [];
+    expect((await mustSucceed("empty", "sh", "-c", command)).stdout).toMatch(/\d+ to create/);
+  });
+
+  describeExtended("other ways to install and use the package", () => {
+    test("the guide's test file runs two networks at once, and leaves no namespace or open handle", async () => {
+      const [, code] = /```ts\n(.*?)```/s.exec(await readFile("docs/guides/from-a-test.md", "utf8")) ?? [];
+      const handleCheck = `const before = process.getActiveResourcesInfo();
       test("nothing stays open", { timeout: 20_000 }, async ({ expect }) => {
         await new Promise((resolve) => setTimeout(resolve, 1_000));
         const now = process.getActiveResourcesInfo();
@@ -81,30 +88,27 @@ describe.skipIf(!cluster.available)("Orrery installed in a user's project", () =
         for (const kind of [...before, "Timeout"]) if (now.includes(kind)) now.splice(now.indexOf(kind), 1);
         expect(now).toEqual([]);
       });`;
-    await writeFile(join(folder, "empty/store.test.ts"), `${code}\n${handleCheck}`);
-    await install(
-      "empty",
-      archive,
-      `vitest@${JSON.parse(await readFile("package.json", "utf8")).devDependencies.vitest}`,
-    );
-    expect((await mustSucceed("empty", "npx", "vitest", "run", "--no-color")).stdout).toContain("3 passed");
-    for (const name of ["store", "impossible"])
-      expect(await namespaceUid(cluster.config(), namespaceOf(name))).toBeUndefined();
-  });
+      await writeFile(join(folder, "empty/store.test.ts"), `${code}\n${handleCheck}`);
+      await install(
+        "empty",
+        archive,
+        `vitest@${JSON.parse(await readFile("package.json", "utf8")).devDependencies.vitest}`,
+      );
+      const runTests = () => execute("npx", ["vitest", "run", "--no-color"], { cwd: join(folder, "empty"), env });
+      const first = await runTests();
+      // Like `measure`, this repeats only a run that the machine has made invalid.
+      const { stdout, stderr } = first.stderr.includes("the machine was too busy") ? await runTests() : first;
+      expect(stdout, stderr).toContain("3 passed");
+      for (const name of ["store", "impossible"])
+        expect(await namespaceUid(cluster.config(), namespaceOf(name))).toBeUndefined();
+    });
 
-  test("the command that `orrery init` prints works", async () => {
-    const { stdout } = await mustSucceed("empty", "npx", "orrery", "init", "kv.yaml");
-    const [, command = ""] = /is ready for: (.*)/.exec(stdout) ?? [];
-    expect((await mustSucceed("empty", "sh", "-c", command)).stdout).toMatch(/\d+ to create/);
-  });
+    test("plain `pulumi up` in the project of `orrery new --pulumi` deploys a release only after a pass", async () => {
+      await writeFile(join(folder, "empty/chain.yaml"), `schema: orrery/v1\nextends: ${agingChain}\n`);
+      await mustSucceed("empty", "npx", "orrery", "new", "chain.yaml", "--pulumi");
+      await expectGatedRelease(join(folder, "empty"), env);
+    });
 
-  test("plain `pulumi up` in the project of `orrery new --pulumi` deploys a release only after a pass", async () => {
-    await writeFile(join(folder, "empty/chain.yaml"), `schema: orrery/v1\nextends: ${agingChain}\n`);
-    await mustSucceed("empty", "npx", "orrery", "new", "chain.yaml", "--pulumi");
-    await expectGatedRelease(join(folder, "empty"), env);
-  });
-
-  describeExtended("other ways to install and use the package", () => {
     test("an installation from Git runs an experiment that passes", async () => {
       await writeFile(join(folder, "git/.npmrc"), "allow-git=root\n");
       await install("git", `git+file://${resolve(".")}`);

@@ -82,11 +82,23 @@ describe("inputs", () => {
 
   test.each<[NetworkInputs, RegExp]>([
     [{}, /either `file` or `experiment`/],
+    [{ file, replica: 7 } as NetworkInputs, /^chain replica: there is no such argument.*replicas/],
     [{ file, replicas: 0 }, /network\.replicas/],
     [{ file, set: { "network.cpu": pulumi.secret("50m") } }, /only a variable or an image .* can be a secret/],
   ])("invalid arguments are refused with their reason (%#)", async (args, reason) => {
     await expect(preview(() => new Network("chain", args))).rejects.toThrow(reason);
   });
+});
+
+test.each([
+  ["orrery:taget", "kind", /Unknown key orrery:taget/],
+  ["orrery:target", "knd", /^orrery:target: there is no target "knd"/],
+])("the stack setting %s: %s is refused", async (key, value, reason) => {
+  const program = () => {
+    pulumi.runtime.setConfig(key, value);
+    new Network("chain", { file });
+  };
+  await expect(preview(program)).rejects.toThrow(reason);
 });
 
 describe("updates", () => {
@@ -117,6 +129,15 @@ describe("runs", () => {
     expect(hasHoldContainer(graph)).toBe(true);
     expect(hasHoldContainer(await preview(() => new Network("chain", { file })))).toBe(false);
     expect(ofKind(graph, "Job")).toEqual([]);
+  });
+
+  test.each([
+    [{ fault: faults }, /^restart fault: there is no such argument/],
+    [{ faults: [{ ...faults[0], duration: "2s" }] }, /^restart faults\[0\]\.duration: unknown key/],
+    [{ network: undefined }, /^restart: a Run needs the Network/],
+  ])("a mistake in the arguments names the run (%#)", async (args, reason) => {
+    const program = () => new Run("restart", { network: new Network("chain", { file }), ...Object(args) });
+    await expect(preview(program)).rejects.toThrow(reason);
   });
 
   test("a run that is declared too late for that is refused", async () => {
