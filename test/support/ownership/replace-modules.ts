@@ -32,6 +32,10 @@ async function judge({ run }: RunContext) {
   return { ...outcome, summary: { ...outcome?.summary, run } };
 }
 
+class SimulatedHost {
+  readonly rootSecret = nothing;
+}
+
 class SimulatedRun {
   readonly execute: () => Promise<void>;
   readonly close = nothing;
@@ -87,6 +91,7 @@ export const replacements: Record<string, object> = {
   "engine/run/journal/project-commit": { projectCommit: nothing },
   "engine/run/journal/record-pods": { recordPods: nothing },
   "engine/run/deploy/run-deployment": { RunDeployment: SimulatedRun },
+  "engine/run/deploy/stack-host": { StackHost: SimulatedHost },
   "engine/run/load/load": {
     superviseLoad: (_: unknown, { deployed }: { deployed: Promise<void> }) => deployed.then(() => ({})),
   },

@@ -41,7 +41,7 @@ if (defect === "trust-record") {
 
 registerBuiltInCheckers();
 registerBuiltInPresets();
-for (const objectives of [[], [{ metric: "throughput", min: "100000/s" }]]) {
+for (const objectives of [[], [{ metric: "put.rate", min: "100000/s" }]]) {
   const folder = join(project, `run-${objectives.length}`);
   await makeRunFolder(folder, { ...shortRun, objectives });
   const outcome = await judgeRun(folder);
