@@ -142,3 +142,7 @@ export const parseBytes = (text: string): number => parseQuantity(size, text) ??
 export function formatCpu(cores: number): string {
   return `${Math.round(cores * 1000)}m`;
 }
+
+/** Formats a count with its noun, such as `1 worker` or `2,000 workers`. */
+export const plural = (count: number, one: string, many = `${one}s`): string =>
+  `${count.toLocaleString("en-US", { maximumFractionDigits: 0 })} ${count === 1 ? one : many}`;

@@ -4,6 +4,9 @@ import type { MetricKind, PercentileName } from "../../schema/objectives/metric-
 import { formatTopologySelector, isTopologySelector, type Ordinals } from "../../schema/placement/zones.ts";
 import type { Summary } from "../../schema/results/summary.ts";
 import type { FaultEvidence } from "../../schema/run/spec.ts";
+import { plural } from "../../schema/units.ts";
+
+export { plural };
 
 /** Caches number formats by decimal count, because creating one is much slower than using it. */
 const numberFormats = new Map<number, Intl.NumberFormat>();
@@ -127,10 +130,6 @@ export function finalityText({ metrics }: Pick<Summary, "metrics">, name: string
   if (ms !== undefined) return formatMs(ms);
   return `${name}.latency.${percentile}` in metrics ? "not final" : "failed";
 }
-
-/** Formats a count with its noun, such as `1 worker` or `2 workers`. */
-export const plural = (count: number, one: string, many = `${one}s`): string =>
-  `${formatCount(count)} ${count === 1 ? one : many}`;
 
 /** Formats the failover of a fault. */
 export const failoverText = ({ failover, failover_ms }: Summary["faults"][number]): string =>

@@ -1,7 +1,7 @@
 import type { BuiltInJudgement, EvidenceGap, Violation } from "../../analysis/checkers/judgement.ts";
-import { plural } from "../../analysis/report/format.ts";
 import { formatNameList } from "../../schema/errors.ts";
 import type { SavedPlan, SavedSubject } from "../../schema/saved/sample.ts";
+import { plural } from "../../schema/units.ts";
 import { type Finding, findingsOf, readingsSchema, type SavedRun } from "./findings.ts";
 
 const property = "saved-data";

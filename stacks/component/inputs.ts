@@ -7,7 +7,7 @@ import { mapLeaves, pendingValue } from "../../schema/files/pending-values.ts";
 /** Pulumi has no public way to learn that a value is unknown: `apply` just never calls its function. */
 interface OutputInternals<Value> {
   readonly isKnown: Promise<boolean>;
-  promise(): Promise<Value>;
+  promise(withUnknowns?: boolean): Promise<Value>;
   allResources(): Promise<Set<pulumi.Resource>>;
 }
 
@@ -16,6 +16,10 @@ export async function knownValue<Value>(input: Value): Promise<pulumi.Unwrap<Val
   const output = pulumi.output(input) as unknown as OutputInternals<pulumi.Unwrap<Value>>;
   return (await output.isKnown) ? await output.promise() : undefined;
 }
+
+/** A preview marks every absent output of a resource as unknown. This distinguishes it from a value that is pending. */
+export const isAbsent = async (output: pulumi.Output<unknown>): Promise<boolean> =>
+  (await (output as unknown as OutputInternals<unknown>).promise(true)) === undefined;
 
 export const unknownOutput = <Value>(): pulumi.Output<Value> => pulumi.output(pulumi.unknown) as never;
 

@@ -7,11 +7,13 @@ import * as pulumi from "@pulumi/pulumi";
 import type { ClusterTarget, TargetConnection } from "../../components/cluster-target.ts";
 import { defaultKubeconfig } from "../../targets/kubeconfig.ts";
 import { isMocked, providerSettings } from "../../targets/providers.ts";
-import { knownValue } from "./inputs.ts";
+import { isAbsent, knownValue } from "./inputs.ts";
 
 /** A provider has an output for each of its arguments, although its type declares none. */
-const settingOf = (provider: pulumi.ProviderResource, name: keyof k8s.ProviderArgs): pulumi.Output<string> =>
-  Reflect.get(provider, name);
+function settingOf(provider: pulumi.ProviderResource, name: keyof k8s.ProviderArgs): pulumi.Output<string | undefined> {
+  const output: pulumi.Output<string> = Reflect.get(provider, name) ?? pulumi.output(undefined);
+  return pulumi.output(isAbsent(output).then((absent) => (absent ? undefined : output)));
+}
 
 /** Returns the provider's cluster, or undefined if it has none or a preview does not know it yet. */
 export async function clusterOf({
@@ -58,7 +60,7 @@ export async function withMutableConfigMaps(
   const parse = (value: unknown) => (typeof value === "string" ? JSON.parse(value) : value);
   const copied = Object.fromEntries([
     ...texts.map((one) => [one, settingOf(given, one)]),
-    ...values.map((one) => [one, pulumi.output(settingOf(given, one)).apply(parse)]),
+    ...values.map((one) => [one, settingOf(given, one).apply(parse)]),
   ]);
   const provider = new k8s.Provider(`${name}-config-maps`, { ...copied, ...providerSettings }, { parent });
   return [

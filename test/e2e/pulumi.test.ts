@@ -145,6 +145,7 @@ describe.skipIf(!cluster.available)("plain pulumi", () => {
       Object.assign(env, { EDIT: "1", CHAIN_ID: "one", STORAGE: "64Mi" });
       env.IMAGES = JSON.stringify(Object.fromEntries(images.map(({ name, reference }) => [name, reference])));
       await pulumi("up", "--yes");
+      await pulumi("preview", "--expect-no-changes");
       const { uid } = (await memberSet("own")).metadata ?? {};
       await succeed("exec", "-e", "own", "member-0", "--", "touch", "/data/mine");
 
