@@ -26,6 +26,7 @@ import { messageOf } from "../../../schema/errors.ts";
 import { loadExperiment } from "../../../schema/load.ts";
 import type { LoadedStudy } from "../../../schema/study/load.ts";
 import { loadCheck, loadStudy } from "../../../schema/study/load.ts";
+import { testSeed } from "../level.ts";
 import { shortRun } from "../results/analysed-run.ts";
 import { makeRunFolder } from "../results/results.ts";
 import { cluster, outcomes, project } from "./replace-modules.ts";
@@ -116,7 +117,8 @@ async function execute(command: Command): Promise<string | undefined> {
       await withStackLocks((locks) => deployNetwork(experimentOf(command), options, locks, session));
       return stack;
     case "pulumi up":
-      return cluster.stacks.has(stack) && settingsOf(stack)
+      // The program fails for a stack whose configuration names no experiment.
+      return cluster.stacks.has(stack) && settingsOf(stack).includes("orrery:experiment")
         ? cluster.pulumi(["up", "--stack", stack]).then(() => stack)
         : undefined;
     case "save":
@@ -197,7 +199,7 @@ async function checkSequence(commands: readonly Command[]): Promise<void> {
 
 try {
   const sequences = fc.array(commandArbitrary, { minLength: 3, maxLength: 7 });
-  const seed = defect === undefined ? {} : { seed: 1, endOnFailure: true };
+  const seed = defect === undefined ? { seed: testSeed } : { seed: 1, endOnFailure: true };
   await fc.assert(fc.asyncProperty(sequences, checkSequence), { numRuns: Number(count), ...seed });
   process.stdout.write(JSON.stringify(counts));
 } catch (error) {
