@@ -164,6 +164,7 @@ function summaryOf(data: RunData, whole: CompleteRun | null): z.input<typeof sum
   const { reasons, warnings, checks } = reportValidity(data, outcomes, decision);
   const links = whole === null ? null : linksSummary(whole);
   const memoryTrend = whole && describeMemoryGrowth(whole);
+  const caveats = whole?.checked.flatMap(({ judgement }) => judgement.caveats ?? []) ?? [];
   const reference = whole === null ? undefined : referenceOf(whole);
   return {
     schema: summaryVersion,
@@ -181,6 +182,7 @@ function summaryOf(data: RunData, whole: CompleteRun | null): z.input<typeof sum
     checks,
     ...(properties && { properties }),
     ...(whole && { blind_spots: whole.checked.flatMap(({ judgement }) => judgement.blindSpots ?? []) }),
+    ...(caveats.length > 0 && { caveats }),
     ...(memoryTrend && { memory_trend: memoryTrend }),
     objectives,
     metrics: { ...metrics },

@@ -62,6 +62,8 @@ export interface BuiltInJudgement extends Judgement {
   readonly blindSpots?: readonly string[];
   /** Clauses about damage that is no violation, such as transactions that a mempool lost. A report card quotes them. */
   readonly notes?: readonly string[];
+  /** What got worse without violating a property, as clauses that complete "pass, but". */
+  readonly caveats?: readonly string[];
   /** The periods without progress, for the timeline. */
   readonly halts?: readonly HaltPeriod[];
   /** Explains why a metric has no value, or why its value proves nothing. */

@@ -166,6 +166,8 @@ export const summarySchema = z.strictObject({
   properties: z.array(propertyResultSchema).optional(),
   /** The defects that the experiment cannot detect, each with the reason. Absent where `properties` is, and in older summaries. */
   blind_spots: z.array(z.string()).optional(),
+  /** What got worse without failing the run, as clauses that complete "pass, but". Absent if nothing did. */
+  caveats: z.array(z.string()).optional(),
   /** Describes a steady growth of the members' memory. Absent if there was none. */
   memory_trend: z.string().optional(),
   objectives: z.array(objectiveResultSchema),
