@@ -164,7 +164,10 @@ function summaryOf(data: RunData, whole: CompleteRun | null): z.input<typeof sum
   const { reasons, warnings, checks } = reportValidity(data, outcomes, decision);
   const links = whole === null ? null : linksSummary(whole);
   const memoryTrend = whole && describeMemoryGrowth(whole);
-  const caveats = whole?.checked.flatMap(({ judgement }) => judgement.caveats ?? []) ?? [];
+  const caveats = [
+    ...(whole?.checked.flatMap(({ judgement }) => judgement.caveats ?? []) ?? []),
+    ...(memoryTrend ? [memoryTrend] : []),
+  ];
   const reference = whole === null ? undefined : referenceOf(whole);
   return {
     schema: summaryVersion,

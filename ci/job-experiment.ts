@@ -1,7 +1,7 @@
 import { allFinished } from "../analysis/all-finished.ts";
 import { type CompareOptions, compareRuns } from "../analysis/compare/compare.ts";
 import { comparisonHeadline, renderComparisonMarkdown } from "../analysis/compare/render-comparison.ts";
-import { conclusion } from "../analysis/report/conclusion.ts";
+import { caveatsOf, conclusion } from "../analysis/report/conclusion.ts";
 import { plural, upperFirst } from "../analysis/report/format.ts";
 import { renderMarkdown } from "../analysis/report/markdown.ts";
 import { isFailingProperty } from "../analysis/verdict.ts";
@@ -45,10 +45,11 @@ export async function checkExperiment(job: ExperimentJob, runner: ExperimentRunn
   const passed: RunRecord[] = [];
   const repeated: Summary[] = [];
   const judged: Summary[] = [];
-  /** Returns the run that the result shows. No later or concurrent run hides one that did not pass. */
+  /** Returns the run that the result shows. No later or concurrent run hides one that did not pass, or has caveats. */
   const decisive = (): Summary | undefined =>
     judged.find(({ verdict }) => verdict === "fail") ??
     judged.find(({ verdict }) => verdict === "invalid") ??
+    judged.findLast((summary) => caveatsOf(summary).length > 0) ??
     judged.at(-1) ??
     repeated.at(-1);
 

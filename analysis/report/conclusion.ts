@@ -1,9 +1,9 @@
-import type { Summary } from "../../schema/results/summary.ts";
+import type { Summary, Verdict } from "../../schema/results/summary.ts";
 import { mainReason } from "./advice.ts";
-import { formatBounds, formatRatio, lowerFirst, plural } from "./format.ts";
+import { formatBounds, formatRatio, lowerFirst, plural, upperFirst } from "./format.ts";
 import { firstViolation, measuredValue } from "./requirements.ts";
 
-/** Returns the reason for the verdict as one short sentence that starts in lowercase. */
+/** Returns the reason for the verdict as one short sentence that starts in lowercase. Caveats lead a pass. */
 export function conclusion(summary: Summary): string {
   const { drift = [] } = summary.environment ?? {};
   const shown = drift.length > 3 ? [...drift.slice(0, 2), `environment.json lists ${drift.length - 2} more`] : drift;
@@ -11,10 +11,30 @@ export function conclusion(summary: Summary): string {
   return `${verdictReason(summary)}${difference}.`;
 }
 
+const passedBut = "the run passed, but ";
+
+/** Returns true for the conclusion of a pass with caveats. */
+export const statesCaveats = (text = ""): boolean => text.startsWith(passedBut);
+
+/** Puts the verdict in front of its conclusion, as in `FAIL: the run failed because …` or `PASS, but …`. */
+export const withVerdict = (verdict: Verdict, text: string): string =>
+  `${verdict.toUpperCase()}${statesCaveats(text) ? `, but ${text.slice(passedBut.length)}` : `: ${text}`}`;
+
+/** Returns what got worse in a run. An older summary can state only growing memory. */
+export const caveatsOf = ({ caveats, memory_trend: memory }: Summary): string[] =>
+  caveats ?? (memory === undefined ? [] : [memory]);
+
+/** Leads the reason for a pass with its caveats. Several are numbered, because each may have clauses of its own. */
+function withCaveats(caveats: readonly string[], reason: string): string {
+  if (caveats.length === 0) return reason;
+  if (caveats.length === 1) return `${passedBut}${caveats[0]}; ${reason}`;
+  return `${passedBut}${caveats.map((caveat, index) => `(${index + 1}) ${caveat}`).join("; ")}. ${upperFirst(reason)}`;
+}
+
 function verdictReason(summary: Summary): string {
   switch (summary.verdict) {
     case "pass":
-      return passReason(summary);
+      return withCaveats(caveatsOf(summary), passReason(summary));
     case "fail":
       return `the run failed because ${summary.damage?.[0]?.text ?? violationCause(summary) ?? unmetObjective(summary)}`;
     case "invalid":
@@ -50,7 +70,6 @@ function passReason(summary: Summary): string {
     shown.join(" and ") || successShare(summary),
     ...exception(namesOf("violated"), "violated within the objectives"),
     ...exception(namesOf("not-checked"), "not checked"),
-    ...(summary.memory_trend === undefined ? [] : [summary.memory_trend]),
   ].join("; ");
 }
 

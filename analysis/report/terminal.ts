@@ -1,7 +1,7 @@
 import { stripVTControlCharacters, styleText } from "node:util";
 import type { CheckerResult, Reason, Summary, TextTable, Verdict } from "../../schema/results/summary.ts";
 import { failureAdvice, orderedReasons } from "./advice.ts";
-import { blindSpotsText, conclusion } from "./conclusion.ts";
+import { blindSpotsText, conclusion, withVerdict } from "./conclusion.ts";
 import { damageSentences, damageTitle, numbered } from "./damage-text.ts";
 import { failureRows } from "./failures.ts";
 import { describeFaults } from "./fault-narrative.ts";
@@ -119,7 +119,7 @@ function proofTable(proof: TextTable, maxRows: number, paint: Paint): string {
 
 function verdictSentence(summary: Summary, width: number, paint: Paint): string {
   const word = summary.verdict.toUpperCase();
-  const text = wrapText(`${word}: ${sanitizeForTerminal(conclusion(summary))}`, width, 0);
+  const text = wrapText(withVerdict(summary.verdict, sanitizeForTerminal(conclusion(summary))), width, 0);
   return paint("bold", paint(verdictStyle[summary.verdict], word) + text.slice(word.length));
 }
 

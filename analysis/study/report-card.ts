@@ -4,6 +4,7 @@ import type { Verdict } from "../../schema/results/summary.ts";
 import type { StudyRecord, StudyRun } from "../../schema/study/record.ts";
 import { timingIn } from "../../schema/study/scenarios.ts";
 import { baselineScenario } from "../../schema/study/standard-scenarios.ts";
+import { statesCaveats } from "../report/conclusion.ts";
 import { formatNames, formatTenths, plural, upperFirst } from "../report/format.ts";
 import type { StatusBadge } from "../report/html/markup.ts";
 import { runsLeft } from "./next-run.ts";
@@ -25,6 +26,8 @@ export interface ReportCardRow {
 const badgeStates = { pass: "good", fail: "bad", invalid: "doubt", skipped: "open", "not run": "open" } as const;
 export const scenarioBadge = (state: ScenarioState): StatusBadge => ({ state: badgeStates[state], text: state });
 
+const hasCaveats = (run: StudyRun | undefined): boolean => statesCaveats(run?.conclusion);
+
 export function reportCardRows(record: StudyRecord): ReportCardRow[] {
   const { scenarios = [], runs, repeat } = record;
   return scenarios.map(({ name, description, skipped }): ReportCardRow => {
@@ -39,7 +42,8 @@ export function reportCardRows(record: StudyRecord): ReportCardRow[] {
         : "The command stopped before this scenario was complete; run the same command to continue.";
       return { ...row, state: "not run", result };
     }
-    const run = failed ?? passed[repeat - 1] ?? own.findLast(({ verdict }) => verdict === "invalid");
+    const pass = passed[repeat - 1] && (passed.find(hasCaveats) ?? passed[repeat - 1]);
+    const run = failed ?? pass ?? own.findLast(({ verdict }) => verdict === "invalid");
     if (run === undefined) throw new Error(`the scenario ${name} is complete, but has no run`);
     return { ...row, state: run.verdict, result: resultText(run, own), run };
   });
@@ -55,7 +59,7 @@ function resultText(run: StudyRun, all: readonly StudyRun[]): string {
   const allPassed = verdicts.every((verdict) => verdict === "pass");
   return [
     upperFirst((run.conclusion ?? "").replace(/^the run failed because /, "")),
-    ...notes.map((note) => `${upperFirst(note)}.`),
+    ...notes.filter((note) => !run.conclusion?.includes(note)).map((note) => `${upperFirst(note)}.`),
     ...(restartMs >= shortestReportedRestartMs ? [`The restart took ${formatTenths(restartMs)}.`] : []),
     ...(all.length > 1 ? [allPassed ? `All ${all.length} runs passed.` : `Runs: ${verdicts.join(", ")}.`] : []),
   ].join(" ");
@@ -69,7 +73,7 @@ export function reportCardOutcome(record: StudyRecord): Verdict | "inconclusive"
   return states.includes("not run") ? "inconclusive" : "pass";
 }
 
-/** Counts the scenarios that passed, and names all others. */
+/** Counts the scenarios that passed, and names those with caveats and all others. */
 export function reportCardHeadline(record: StudyRecord): string {
   const rows = reportCardRows(record);
   const namesOf = (wanted: ScenarioState) => rows.flatMap(({ name, state }) => (state === wanted ? name : []));
@@ -78,7 +82,10 @@ export function reportCardHeadline(record: StudyRecord): string {
     const names = namesOf(state as ScenarioState);
     return names.length === 0 ? [] : `${label}: ${names.join(", ")}.`;
   });
-  return [`${namesOf("pass").length} of ${plural(rows.length, "scenario")} passed.`, ...others].join(" ");
+  const worse = rows.flatMap(({ name, run }) => (hasCaveats(run) ? name : []));
+  const caveats =
+    worse.length === 0 ? "" : `, but ${formatNames(worse)} ${worse.length === 1 ? "has" : "have"} caveats`;
+  return [`${namesOf("pass").length} of ${plural(rows.length, "scenario")} passed${caveats}.`, ...others].join(" ");
 }
 
 /** Returns sentences on the limits of the card: what its runs cannot see, and by how much their times were scaled. */

@@ -3,6 +3,7 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
+import { withVerdict } from "../../analysis/report/conclusion.ts";
 import { shortHash } from "../../components/kubernetes/short-hash.ts";
 import { RunFailure } from "../../schema/errors.ts";
 import { stringifyExactJson } from "../../schema/files/exact-numbers.ts";
@@ -71,7 +72,7 @@ export async function declareVerdict({
 }
 
 const verdictText = ({ verdict, conclusion, report }: StoredVerdict): string =>
-  `${verdict.toUpperCase()}: ${conclusion} See ${report}`;
+  `${withVerdict(verdict, conclusion)} See ${report}`;
 
 async function showVerdict(result: StoredVerdict | undefined, resource: pulumi.Resource): Promise<void> {
   if (result === undefined) await pulumi.log.info("the update starts a new run; a preview sends no load", resource);

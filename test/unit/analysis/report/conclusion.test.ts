@@ -88,6 +88,27 @@ describe("the conclusion of a passing run", () => {
     );
   });
 
+  test("starts with a caveat in every format", async () => {
+    const summary: Summary = { ...passed, caveats: ["blocks take longer"] };
+    const rest = "but blocks take longer; 1 property held and 2 objectives were met.";
+    expect(renderSummary(summary, { color: false, width: 100 })).toContain(`\nPASS, ${rest}\n`);
+    const page = renderReport({ ...(await analyseSimulatedRun()), summary });
+    for (const text of [renderMarkdown(summary), renderJunit(summary), page])
+      expect(text).toContain(`The run passed, ${rest}`);
+  });
+
+  test("numbers several caveats", () => {
+    expect(conclusion({ ...passed, caveats: ["blocks take longer", "memory grew"], memory_trend: "memory grew" })).toBe(
+      "the run passed, but (1) blocks take longer; (2) memory grew. 1 property held and 2 objectives were met.",
+    );
+  });
+
+  test("states the growing memory of an older summary as a caveat", () => {
+    expect(conclusion({ ...older, memory_trend: "memory grew" })).toBe(
+      "the run passed, but memory grew; 2 objectives were met.",
+    );
+  });
+
   test("does not cite a violation that a later analysis found if the stored verdict of the run is a pass", () => {
     const text = renderSummary({ ...older, checkers: [chain] }, { color: false, width: 100 });
     expect(text.slice(text.indexOf("PASS:"))).not.toMatch(/branches|machine/);
