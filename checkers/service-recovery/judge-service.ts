@@ -7,7 +7,7 @@ import { startOfEnd, type Timeline } from "../shared/liveness/timeline.ts";
 import type { OperationSubject } from "./subjects/operations.ts";
 
 /** These responses depend on the stored data, so their share can grow in a healthy network. */
-const dataDependentCodes = ["http_404", "http_409", "http_412"];
+const dataDependentCodes = ["http_404", "http_409", "http_412", "null_result"];
 
 type Outcomes = readonly Judged<OperationSubject>[];
 
@@ -23,6 +23,7 @@ export function judgeService(run: AnalyzedRun, timeline: Timeline, outcomes: Out
       timeline,
       some.filter(({ subject }) => !isImplied(subject)),
       { kind: "no-recovery" },
+      some,
     );
   const finding = report(outcomes.filter((one) => !isDataDependent(one)));
   if (finding !== undefined) return finding;

@@ -76,7 +76,12 @@ export function inclusionSubjects(transactions: readonly SentTransaction[], cont
   const partsOf = (peers: string, parts: ReadonlyMap<string, SentTransaction[]>, isRare: boolean): Subject[] =>
     [...parts]
       .filter(([source, own]) => parts.size > 1 && source !== "" && (!isRare || failsAtEnd(own)))
-      .map(([source, own]) => ({ ...subjectOf(source, own), peers, ...(isRare && { mayBeIdle: true }) }));
+      .map(([source, own]) => ({
+        ...subjectOf(source, own),
+        peers,
+        ...(peers === "members" && { member: own[0]?.member }),
+        ...(isRare && { mayBeIdle: true }),
+      }));
   const removed = context.spec.endpoints.flatMap((pod) => (pod.removed ? pod.ordinal : []));
   const byMember = Map.groupBy(acknowledged, ({ member }) => (removed.includes(member) ? -1 : member));
   const byAccount = Map.groupBy(tried, ({ account }) => (account === undefined ? "" : ` of the account ${account}`));

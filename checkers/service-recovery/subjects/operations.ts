@@ -63,6 +63,7 @@ function subjectOf(series: OperationSeries, context: ServiceContext): OperationS
     series,
     codes,
     property: "service",
+    member: pod,
     name: `${operation}${place}`,
     absence: `no ${operation} succeeded${place}`,
     goodEvents: `${operation} operations succeeded${place}`,

@@ -7,7 +7,7 @@ import type { MeasuredRun } from "../../../analysis/measured-run.ts";
 import { formatCount, formatMs, formatNames, formatRatio, plural } from "../../../analysis/report/format.ts";
 import { limits, never } from "./limits.ts";
 import { bySeverity } from "./rule.ts";
-import type { Counts, Finding, Judged, Subject } from "./subject.ts";
+import { type Counts, type Finding, type Judged, type Subject, totalOf } from "./subject.ts";
 import type { Timeline } from "./timeline.ts";
 
 /** The result for one property. */
@@ -48,33 +48,67 @@ export function reportDamage(run: Surroundings, violation: Violation, fromMs: nu
  * Reports the worst outcome among the subjects of one property. Returns undefined if all of them held.
  *
  * @param violation The kind of a violation, and optionally its proof and a headline
+ * @param all The outcomes among which to look for a single member at fault, including those that need not be listed
  */
 export function reportOutcomes(
   run: Surroundings,
   timeline: Timeline,
   outcomes: readonly Judged[],
   violation: Omit<Violation, "text">,
+  all = outcomes,
 ): PropertyFinding | undefined {
   const [worst, ...rest] = outcomes.toSorted(bySeverity);
   if (worst === undefined || worst.state === "held") return undefined;
   if (timeline.faultsToMs > timeline.nowMs)
     return { unknown: { text: "the end of a fault was not observed.", fix: longerFix } };
   const { subject, finding, state } = worst;
-  const [figures, comparison] = describe(subject, finding, timeline);
-  const clause = subject.codes?.length ? `${figures} (${subject.codes.slice(0, 3).join(", ")})` : figures;
-  if (state === "pending") {
-    return { unknown: { text: `${clause}${comparison}; the run ended before that was decided.`, fix: longerFix } };
-  }
+  if (state === "pending") return { unknown: { text: describePending([worst, ...rest], timeline), fix: longerFix } };
+  const member = soleMemberAtFault(worst, all);
+  const [clause, comparison] = describeWithCodes(member ?? worst, timeline);
   const others = new Set(rest.flatMap((one) => (one.state === "violated" ? one.subject.name : [])));
   others.delete(subject.name);
+  if (member !== undefined) others.delete(member.subject.name);
   const fallback = ["gap", "late"].includes(finding.kind) ? "increase `recover`" : `waive \`${subject.property}\``;
   const text = [
     `${violation.cause === undefined ? "" : `${violation.cause}: `}${clause}${comparison}`,
+    ...(member === undefined ? [] : [`overall, ${describe(subject, finding, timeline)[0]}`]),
     ...(others.size === 0 || violation.cause !== undefined ? [] : [`also affected: ${formatNames([...others])}`]),
     `if that is normal, ${subject.settings?.[finding.kind] ?? fallback}`,
   ].join("; ");
   const uncertaintyMs = "usualMs" in finding ? (finding.usualMs ?? 0) : 0;
   return reportDamage(run, { cause: clause, ...violation, text, uncertaintyMs }, finding.fromMs, finding.toMs);
+}
+
+type Damaged = Exclude<Judged, { state: "held" }>;
+const damagedAmong = (outcomes: readonly Judged[]): Damaged[] => outcomes.filter((one) => one.state !== "held");
+
+/** Returns the outcome of the only damaged member, if that member accounts for most failures of the whole network. */
+function soleMemberAtFault({ subject, finding }: Damaged, outcomes: readonly Judged[]): Damaged | undefined {
+  const members = damagedAmong(outcomes).filter((one) => one.subject.member !== undefined);
+  const isSole = new Set(members.map((one) => one.subject.member)).size === 1;
+  if (!isSole || subject.member !== undefined || finding.kind !== "share") return undefined;
+  const failuresOf = ({ events }: Subject) => totalOf(events.filter(({ dueMs }) => dueMs >= finding.fromMs)).bad;
+  const leastFailures = limits.keptShare * failuresOf(subject);
+  return members.find((one) => one.state === "violated" && failuresOf(one.subject) >= leastFailures);
+}
+
+/** A finding that covers a shorter time says nothing about how long something lasted. */
+const minDescribedMs = 1_000;
+const isInstant = ({ kind, fromMs, toMs }: Finding): boolean => kind === "unseen" || toMs - fromMs < minDescribedMs;
+
+/** Describes the first undecided subject. Right after a fault, a lack of observations is no sign of damage. */
+function describePending(outcomes: readonly Judged[], timeline: Timeline): string {
+  const isEarly = timeline.loadToMs < timeline.faultsToMs + limits.windowMs;
+  const observed = damagedAmong(outcomes).find(
+    (one) => !(isEarly && isInstant(one.finding) && one.state === "pending" && timeline.nowMs < one.untilMs),
+  );
+  if (observed === undefined) return "the load ended too soon after the fault to judge this.";
+  return `${describeWithCodes(observed, timeline).join("")}; the run ended before that was decided.`;
+}
+
+function describeWithCodes({ subject, finding }: Damaged, timeline: Timeline): [string, string] {
+  const [figures, comparison] = describe(subject, finding, timeline);
+  return [subject.codes?.length ? `${figures} (${subject.codes.slice(0, 3).join(", ")})` : figures, comparison];
 }
 
 const formatShare = ({ good, bad }: Counts): string =>
@@ -90,6 +124,7 @@ function describe(subject: Subject, finding: Finding, timeline: Timeline): [stri
     case "unseen":
       return [`${absence} at the end of the run`, ""];
     case "gap":
+      if (isInstant(finding)) return [`${absence} at the end of the run`, ""];
       return [`${absence} for ${lasted}${followsFaults ? " after the last fault" : ""}`, usualGap(finding.usualMs)];
     case "late":
       return [`${absence} for ${lasted} after the last fault`, `, and \`recover\` allows ${formatMs(recoverMs)}`];
@@ -100,12 +135,12 @@ function describe(subject: Subject, finding: Finding, timeline: Timeline): [stri
       ];
     case "lag":
       return [
-        `${name} fell ${formatMs(finding.lagMs)} behind, and the lag did not settle in ${lasted}`,
+        `${name} fell ${formatMs(finding.lagMs)} behind${isInstant(finding) ? "" : `, and the lag did not settle in ${lasted}`}`,
         `, against a usual lag of ${formatMs(finding.usualMs)} at the start`,
       ];
     case "share":
       return [
-        `${formatShare(finding.end)} ${goodEvents} in the last ${lasted}`,
+        `${formatShare(finding.end)} ${goodEvents} ${isInstant(finding) ? "at the end of the run" : `in the last ${lasted}`}`,
         expectedShare === undefined
           ? `, against ${formatShare(finding.start)} ${finding.isFromPeers ? "for its peers" : "at the start"}`
           : `, against an expected share of ${formatRatio(expectedShare)}`,

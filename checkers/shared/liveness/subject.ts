@@ -31,6 +31,8 @@ export interface Subject {
   readonly property: string;
   /** A noun phrase, such as `put at member-1`. */
   readonly name: string;
+  /** The ordinal of a member, if the subject is that member's part of another subject. */
+  readonly member?: number | undefined;
   /** A clause for a time without a good event, such as `no put succeeded at member-1`. */
   readonly absence: string;
   /** Completes "3 of 60", such as `operations succeeded`. */
