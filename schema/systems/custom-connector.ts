@@ -14,7 +14,7 @@ export interface CustomMember {
 /**
  * The functions that operations call, by name. They may be called concurrently. The return value is the response body:
  * a string, a value to serialize as JSON, or null for a key without a value. A call that throws has failed, but may
- * have taken effect.
+ * have taken effect. A `Uint8Array` becomes a string of hex digits.
  */
 export type CustomClient = Readonly<Record<string, (request: CustomRequest) => unknown>>;
 

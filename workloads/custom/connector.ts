@@ -265,6 +265,8 @@ class CompiledOperation {
   readonly #send: OperationSender;
   readonly #parse: ResponseParser;
   readonly #transactionOf: ReturnType<typeof compileTransaction> | undefined;
+  /** True once a request has read its key. Keys that the network never receives are not accounts. */
+  #usesKey = false;
 
   constructor(operation: Operation, parse: ResponseParser, ask: OperationSender) {
     this.described = operation;
@@ -276,7 +278,7 @@ class CompiledOperation {
   async execute(context: OperationContext, chosen: ChosenKey, value: string): Promise<Outcome> {
     const { key } = chosen;
     const { writes, deletes } = this.described;
-    const reply = await this.#send({ key, value }, context);
+    const reply = await this.#send(this.#valuesOf(key, value), context);
     const { outcome: answered, found } = this.#interpret(reply);
     const outcome = this.#withTransaction(answered, { key, value }, reply);
     if (writes === undefined && deletes === undefined) {
@@ -291,6 +293,20 @@ class CompiledOperation {
     return { ...outcome, write };
   }
 
+  #valuesOf(key: string, value: string): Parameters<OperationSender>[0] {
+    if (this.#usesKey || this.#transactionOf === undefined) return { key, value };
+    const readKey = (): string => {
+      this.#usesKey = true;
+      return key;
+    };
+    return {
+      get key() {
+        return readKey();
+      },
+      value,
+    };
+  }
+
   /**
    * Adds the transaction ID to an outcome. An acknowledged transaction without an ID cannot be looked up, so its
    * operation fails.
@@ -299,7 +315,7 @@ class CompiledOperation {
     if (this.#transactionOf === undefined) return outcome;
     try {
       const transaction = this.#transactionOf(values, attempt.kind === "answer" ? attempt : undefined);
-      return { ...outcome, transaction, sender: values.key };
+      return { ...outcome, transaction, ...(this.#usesKey && { sender: values.key }) };
     } catch (error) {
       return outcome.ok ? { ...outcome, ok: false, code: "unexpected_answer", message: messageOf(error) } : outcome;
     }

@@ -112,6 +112,7 @@ export function compileResponseParser({
   absent,
   reads,
   json,
+  call,
 }: Operation): (answer: MemberResponse) => ParsedResponse {
   const isOk = ok === undefined ? undefined : compileCondition(ok);
   const isAbsent = absent === undefined ? undefined : compileCondition(absent);
@@ -141,9 +142,11 @@ export function compileResponseParser({
       const isMissing = valueIn !== undefined && status === 404;
       if (!(isOk?.(variables) ?? (status < 300 || isMissing))) {
         const reason = findRpcError(variables.json)?.message ?? errorMessageOf(variables.json);
+        // A connector function has no HTTP status. Its client reports the result null as status 404.
+        if (call !== undefined && status === 404) return { code: "null_result", problem: `${call} returned null` };
         const rule = ok !== undefined && status < 300 ? `${ok} is false` : statusText(answer);
         const problem = reason === "" ? rule : status < 300 ? `${reason} (${rule})` : `${rule}: ${reason}`;
-        return { code: `http_${status}`, problem };
+        return { code: call === undefined ? `http_${status}` : "not_ok", problem };
       }
       const refusal = isOk === undefined && !isMissing ? rpcRefusal(variables) : undefined;
       if (refusal !== undefined || valueIn === undefined) return refusal ?? {};

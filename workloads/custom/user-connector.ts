@@ -1,5 +1,5 @@
 import { messageOf } from "../../schema/errors.ts";
-import { stringifyExactJson } from "../../schema/files/exact-numbers.ts";
+import { rawNumber } from "../../schema/files/exact-numbers.ts";
 import { connectorExceptionCode } from "../../schema/results/connector-exceptions.ts";
 import type { Endpoint } from "../../schema/run/spec.ts";
 import type {
@@ -97,12 +97,14 @@ export class UserConnectorClient {
       const ask = client[name];
       if (ask === undefined) throw new Error(`network.connector has no function "${name}"`);
       progress.sent = true;
-      return await ask.call(client, { ...values, signal });
+      // A spread would read the key, and the caller detects whether the function reads it.
+      const request = Object.defineProperties({ signal }, Object.getOwnPropertyDescriptors(values));
+      return await ask.call(client, request as CustomRequest);
     };
     try {
       const found = await unlessAborted(Promise.race([runUserCode(connection.onException, answer), thrown]), signal);
       if (found === null) return { kind: "answer", status: 404, body: "" };
-      return { kind: "answer", status: 200, body: typeof found === "string" ? found : stringifyExactJson(found ?? "") };
+      return { kind: "answer", status: 200, body: bodyOf(found) };
     } catch (error) {
       // The client's state is unknown, so the next call reconnects. A concurrent call may have replaced it already.
       if (this.#connection === connection) this.#connection = undefined;
@@ -111,6 +113,19 @@ export class UserConnectorClient {
       connection.calls.delete(fail);
     }
   }
+}
+
+const hexOf = (bytes: Uint8Array): string => Buffer.from(bytes).toString("hex");
+
+/** Serializes the result of a connector function. Bytes become hex digits, and a bigint keeps all its digits. */
+function bodyOf(result: unknown): string {
+  if (typeof result === "string") return result;
+  if (result instanceof Uint8Array) return hexOf(result);
+  return JSON.stringify(result ?? "", function (this: Record<string, unknown>, key, value: unknown) {
+    const original = this[key]; // `value` is the result of `toJSON`, which turns a Buffer into an object.
+    if (original instanceof Uint8Array) return hexOf(original);
+    return typeof value === "bigint" ? rawNumber(String(value)) : value;
+  });
 }
 
 /**
@@ -127,9 +142,11 @@ async function unlessAborted<Result>(work: Promise<Result>, signal: AbortSignal)
 
 /**
  * Returns a short code for an error: its `code`, such as `econnrefused`, or the first word of its message, such as
- * `readonly`.
+ * `readonly`. A number becomes the name that gRPC prints after it, such as `resource_exhausted`, or else `error_8`.
  */
 function codeOf(error: unknown): string {
   const text = String((error instanceof Error && "code" in error ? error.code : undefined) ?? messageOf(error));
+  if (/^-?\d{1,16}$/.test(text))
+    return /^\d+ ([A-Z_]{2,32}):/.exec(messageOf(error))?.[1]?.toLowerCase() ?? `error_${text}`;
   return /^\w{1,32}/.exec(text.toLowerCase())?.[0] ?? "failed";
 }

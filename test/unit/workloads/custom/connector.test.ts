@@ -325,3 +325,45 @@ test("reports a member as unreachable, not as timed out, if a connector module n
   await vi.advanceTimersByTimeAsync(5000);
   expect(await outcome).toMatchObject({ ok: false, code: "unreachable" });
 });
+
+/** Sends one operation, over HTTP or through a connector with the given functions. */
+async function performOnce(operation: object, functions = "") {
+  const source = `export const connect = () => ({ ${functions} });`;
+  const parameters = {
+    keys: 1,
+    valueSize: 16,
+    ports: {},
+    connector: source,
+    operations: { put: { headers: {}, ...operation } },
+  };
+  await swapConnector(await (await loadConnector("custom")).connect({ ...spec, parameters }, { worker: 0 })).close();
+  return await perform("put");
+}
+
+test.each([
+  ["({ hash: new Uint8Array([1, 171]) })", "json.hash == '01ab'"],
+  ["[Buffer.from([1, 171]), 2n ** 60n + 1n]", "json[0] == '01ab' && json[1] == 1152921504606846977"],
+  ["new Uint8Array([1, 171])", "body == '01ab'"],
+])("the bytes in the connector's result %s become hex digits", async (result, ok) => {
+  expect(await performOnce({ call: "put", ok }, `put: () => ${result}`)).toMatchObject({ ok: true });
+});
+
+test.each([
+  ["return 2", "not_ok"],
+  ["return null", "null_result"],
+  ['throw Object.assign(new Error("8 RESOURCE_EXHAUSTED: pool is full"), { code: 8 })', "resource_exhausted"],
+  ['throw Object.assign(new Error("pool is full"), { code: -32000 })', "error_-32000"],
+])("a connector function with the body `%s` fails with the label %s", async (body, code) => {
+  expect(await performOnce({ call: "put", ok: "body == '1'" }, `put() { ${body} }`)).toMatchObject({ ok: false, code });
+});
+
+test.each([
+  [{ post: "/count", json: { from: "{key.base64()}" } }, "w0-0"],
+  [{ post: "/count", json: { key: "{value}" } }, undefined],
+  [{ call: "withKey" }, "w0-0"],
+  [{ call: "withoutKey" }, undefined],
+])("the key is the account of the transaction %j only if the request uses it", async (operation, sender) => {
+  const functions = "withKey: ({ key }) => key, withoutKey: ({ value }) => value";
+  const outcome = await performOnce({ ...operation, transaction: "value" }, functions);
+  expect([outcome?.ok, outcome?.sender]).toEqual([true, sender]);
+});
