@@ -27,7 +27,11 @@ export function liveView(status: RunStatus, spec: RunSpec) {
     experiment: spec.experiment,
     phase: phaseOf(status, sinceMs, spec),
     ...(pending && {
-      waitsFor: { name: pending.name, others: pending.others, leftMs: pending.untilMs - status.nowMs },
+      waitsFor: {
+        name: pending.name,
+        others: pending.others,
+        leftMs: totalMs + (spec.recovery?.limitMs ?? 0) - sinceMs,
+      },
     }),
     elapsedMs: Math.min(Math.max(sinceMs, 0), totalMs),
     totalMs, // The combined length of the warm-up and measure phases.
@@ -135,9 +139,12 @@ function memberStatesOf(status: RunStatus, spec: RunSpec) {
   });
 }
 
-/** Names what the recovery phase waits for. After its deadline, a subject stays pending until chance is ruled out. */
+/**
+ * Names what the recovery phase waits for. The countdown is to the time limit of the phase, because each subject has
+ * its own deadline, and a subject can stay pending after its deadline.
+ */
 export function describeWait({ name, others, leftMs }: NonNullable<LiveView["waitsFor"]>): string {
-  const time = leftMs > 0 ? `${Math.ceil(leftMs / 1000)} s left` : "collecting more evidence";
+  const time = leftMs > 0 ? `at most ${Math.ceil(leftMs / 1000)} s left` : "ending";
   return `recovery phase · waiting for ${name}${others > 0 ? ` and ${others} more` : ""} · ${time}`;
 }
 

@@ -117,10 +117,21 @@ describe("the live view", () => {
     expect(liveView(runStatus, spec).phase).toBe(phase);
   });
 
-  test("names the subject that the recovery phase waits for, and the time left", () => {
-    const recovery = { waitsFor: { name: "kv-2", untilMs: startAtMs + 81_000, others: 1 } };
-    const view = liveView(status({ atMs: 40_000, workers: [{}, { progress: { ...working, recovery } }] }), spec);
-    expect(describeLive(view)).toBe("recovery phase · waiting for kv-2 and 1 more · 41 s left");
+  test("names the subject that the recovery phase waits for, and counts down regardless of its deadline", () => {
+    const lineAt = (atMs: number, name: string, deadlineMs: number) => {
+      const recovery = { waitsFor: { name, untilMs: startAtMs + deadlineMs, others: 1 } };
+      const workers = [{}, { progress: { ...working, recovery } }];
+      return describeLive(
+        liveView(status({ atMs, workers }), {
+          ...spec,
+          recovery: { limitMs: 100_000, outageMs: 30_000, unreadyMs: 60_000 },
+        }),
+      );
+    };
+    expect([lineAt(40_000, "kv-2", 50_000), lineAt(41_000, "the leader", 130_000)]).toEqual([
+      "recovery phase · waiting for kv-2 and 1 more · at most 95 s left",
+      "recovery phase · waiting for the leader and 1 more · at most 94 s left",
+    ]);
   });
 
   test("sums the counters of all workers, and shows the highest p99 latency", () => {
