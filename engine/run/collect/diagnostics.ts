@@ -30,18 +30,30 @@ export async function collectDiagnostics(
   if (problem) reporter.warn(`some of the members' log lines may be missing: ${problem}`);
   // The volumes come first, because saving the stacks of Go programs ends them.
   if (summary.verdict === "fail" && request.loaded.experiment.capture?.volumes) await captureVolumes(request, folder);
-  reporter.info("saving the members' state, because the run did not pass");
+  reporter.info("collecting diagnostics, because the run did not pass");
   try {
     const measureAtMs = await measureStartMs(folder);
     const momentsMs = damageOffsetsMs(summary).map((offsetMs) => measureAtMs + offsetMs);
     const isDestroyed = request.isDestroyedAfter?.(summary) === true;
     const retry = { ...retryOptions(request), forMs: retryForMs };
     await conductor.collectDiagnostics(folder, { momentsMs, isDestroyed }, retry, filter);
-    const warning = incompleteCapturesText(await readDiagnostics(folder));
-    if (warning !== undefined) reporter.warn(warning);
+    reportCaptures(await readDiagnostics(folder), request.loaded.experiment.capture !== undefined, reporter);
   } catch (error) {
-    reporter.warn(`the members' state could not be saved: ${messageOf(error)}`);
+    reporter.warn(`the diagnostics could not be collected: ${messageOf(error)}`);
   }
+}
+
+/** Warns about incomplete captures, and suggests `capture` if the experiment lacks it and nothing was saved by default. */
+export function reportCaptures(
+  diagnostics: OptionalResult<Diagnostics>,
+  hasCaptureSection: boolean,
+  reporter: Pick<RunContext["reporter"], "info" | "warn">,
+): void {
+  const warning = incompleteCapturesText(diagnostics);
+  const hasCaptures = diagnostics !== null && "captures" in diagnostics && diagnostics.captures.length > 0;
+  if (warning !== undefined) reporter.warn(warning);
+  else if (!hasCaptures && !hasCaptureSection)
+    reporter.info("the members' state was not saved; add `capture` to the experiment to save files or responses");
 }
 
 function incompleteCapturesText(diagnostics: OptionalResult<Diagnostics>): string | undefined {
