@@ -44,6 +44,25 @@ export async function readStudy(folder: string): Promise<StudyRecord> {
   }
 }
 
+/** Returns the scenario of each run of an experiment's studies, by run ID. It skips a study that cannot be read, with a warning. */
+export async function scenariosOfRuns(
+  results: string,
+  experiment: string,
+  warn: (text: string) => void,
+): Promise<Map<string, string>> {
+  const scenarios = new Map<string, string>();
+  const root = join(results, experiment, studiesFolder);
+  for (const study of await foldersIn(root)) {
+    for (const id of await foldersIn(join(root, study))) {
+      const folder = join(root, study, id);
+      if (!existsSync(join(folder, recordFile))) continue;
+      const record = await readStudy(folder).catch(() => void warn(`${join(folder, recordFile)} cannot be read`));
+      for (const { run, settings } of record?.runs ?? []) if (settings.scenario) scenarios.set(run, settings.scenario);
+    }
+  }
+  return scenarios;
+}
+
 /**
  * Returns the folder of a study, by default the newest one.
  *
