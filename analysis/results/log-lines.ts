@@ -7,6 +7,8 @@ import { otherInterpretations, type PatternInterpretation } from "../../schema/e
 import { lineMatcher, visibleText } from "../../schema/logs/line-matcher.ts";
 import { type LogLine, logFile, logLineSchema } from "../../schema/logs/log-format.ts";
 
+export type LogSource = Pick<LogLine, "pod" | "container">;
+
 /** The lines that a pattern matches. */
 export interface MatchingLines {
   readonly log: string;
@@ -41,12 +43,13 @@ export async function* readLogLines(folder: string): AsyncGenerator<LogLine> {
 }
 
 /**
- * Returns a function that names the source of a line: its pod, and its container if several containers of that pod
- * wrote lines.
+ * Returns a function that names the source of a line: its pod, and its container if that pod has several.
+ *
+ * @param sources The lines to name, and any other known containers
  */
-export function sourceNames(lines: readonly LogLine[]): (line: LogLine) => string {
+export function sourceNames(sources: readonly LogSource[]): (line: LogSource) => string {
   const containers = new Map<string, Set<string>>();
-  for (const { pod, container } of lines) containers.set(pod, (containers.get(pod) ?? new Set()).add(container));
+  for (const { pod, container } of sources) containers.set(pod, (containers.get(pod) ?? new Set()).add(container));
   return ({ pod, container }) => ((containers.get(pod)?.size ?? 0) > 1 ? `${pod}/${container}` : pod);
 }
 

@@ -63,7 +63,7 @@ export function excerptRows(excerpt: Excerpt, limits: ExcerptLimits): TimelineRo
     .slice(0, limits.containers)
     .flatMap(({ own, isSuspect }) => nearest(own, isSuspect ? limits.linesOfSuspect : limits.linesOfOther));
   const entries = entriesOf({ lines, events: nearest(excerpt.events, limits.events) });
-  return rowsOf(entries, measureFromMs).map((row) =>
+  return rowsOf(entries, measureFromMs, excerpt.containers).map((row) =>
     row.text.length > limits.lineLength ? { ...row, text: `${row.text.slice(0, limits.lineLength)}…` } : row,
   );
 }

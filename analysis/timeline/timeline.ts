@@ -4,7 +4,7 @@ import { type LogLine, logFile } from "../../schema/logs/log-format.ts";
 import type { CaptureRecord } from "../../schema/results/diagnostics.ts";
 import type { Summary } from "../../schema/results/summary.ts";
 import { plural } from "../report/format.ts";
-import { sourceNames } from "../results/log-lines.ts";
+import { type LogSource, sourceNames } from "../results/log-lines.ts";
 import { readDiagnostics, readOptional } from "../results/optional-files.ts";
 import { type TimelineEvent, timelineEvents } from "./events.ts";
 import { type Period, scanLines } from "./scan-lines.ts";
@@ -22,6 +22,8 @@ export interface Timeline {
   /** The lines in chronological order, or null if the run has no logs. */
   readonly lines: readonly LogLine[] | null;
   readonly events: readonly TimelineEvent[];
+  /** All containers of the run, regardless of the filter. */
+  readonly containers: readonly LogSource[];
   /** All captures of the run, regardless of the filter. */
   readonly captures: readonly CaptureRecord[];
   /** Sentences about files that could not be read completely. */
@@ -60,6 +62,9 @@ export async function readTimeline(
   return {
     lines: damaged === null ? null : lines.sort(byTime),
     events,
+    containers: (summary.members?.pods ?? []).flatMap(({ pod, containers }) =>
+      containers.map(({ name }) => ({ pod, container: name })),
+    ),
     captures: diagnostics?.captures ?? [],
     problems,
   };
@@ -78,8 +83,12 @@ export interface TimelineRow {
 }
 
 /** Formats entries. No pod can have the name of an event's source, so a member cannot imitate an event. */
-export function rowsOf(entries: readonly TimelineEntry[], measureFromMs: number): TimelineRow[] {
-  const nameOf = sourceNames(entries.filter((entry): entry is LogLine => !isEvent(entry)));
+export function rowsOf(
+  entries: readonly TimelineEntry[],
+  measureFromMs: number,
+  containers: Timeline["containers"] = [],
+): TimelineRow[] {
+  const nameOf = sourceNames([...containers, ...entries.filter((entry): entry is LogLine => !isEvent(entry))]);
   const sourceOf = (entry: TimelineEntry): string => (isEvent(entry) ? `[${entry.event}]` : nameOf(entry));
   const widest = entries.reduce((most, entry) => Math.max(most, sourceOf(entry).length), 0);
   return entries.map((entry) => ({

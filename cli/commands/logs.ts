@@ -41,13 +41,13 @@ export const command = new Command()
     const summary = await summaryOf(folder);
     const measureFromMs = await measureStartMs(folder);
     const filter = await filterOf(options, folder, summary, measureFromMs);
-    const { lines, events, problems } = await readTimeline(folder, summary, measureFromMs, filter);
+    const { lines, events, containers, problems } = await readTimeline(folder, summary, measureFromMs, filter);
     if (lines === null) throw fileInputError(folder, "the run has no member logs.", missingLogsFix);
     for (const problem of problems) console.warn(problem);
     if (lines.length === 0) console.info("No log line matches.");
     const entries = (options.events ?? !options.json) ? entriesOf({ lines, events }) : lines;
     const { color } = terminalFormat();
-    const texts = (options.json ? [] : rowsOf(entries, measureFromMs)).map((row) =>
+    const texts = (options.json ? [] : rowsOf(entries, measureFromMs, containers)).map((row) =>
       row.isEvent && color ? styleText(["bold", "yellow"], formatRow(row)) : formatRow(row),
     );
     console.result(texts.join("\n"), entries);

@@ -110,3 +110,15 @@ test("SQL has a table of the lines", async ({ onTestFinished }) => {
   expect((await database.query("SELECT line, at_s, text FROM Logs WHERE at_s > 5")).rows).toEqual([[2, 9, "back"]]);
   expect((await database.query("SELECT count(*) FROM logs")).rows).toEqual([[4]]);
 });
+
+test("names the container of a line even if the pod's other containers wrote nothing in the period", async () => {
+  const { folder, summary } = await openRun();
+  const containers = summary.members?.pods.find(({ pod }) => pod === "kv-1")?.containers ?? [];
+  containers.push(...containers.map((container) => ({ ...container, name: "wallet" })));
+  const timeline = await readTimeline(folder, summary, measureFromMs, {
+    fromMs: measureFromMs,
+    toMs: measureFromMs + 2_000,
+  });
+  const rows = rowsOf(timeline.lines ?? [], measureFromMs, timeline.containers);
+  expect(rows.map(({ source }) => source.trim())).toEqual(["kv-2", "kv-1/kv"]);
+});
