@@ -97,7 +97,7 @@ function sampleText(fault: Fault): string {
 function describeEffect(fault: Fault): string[] {
   const { failover, failover_ms: failoverMs, meanwhile } = fault;
   if (failover.state === "none") return [describeNoFailover(fault)];
-  if (failover.state === "not-recovered") return ["writes were still failing or late when the run ended"];
+  if (failover.state === "not-recovered") return ["writes were still failing or late when the measure phase ended"];
   if (failoverMs === null) return [];
   const figures = [
     ...(failover.failed > 0 ? [`${formatCount(failover.failed)} failed`] : []),
@@ -121,7 +121,8 @@ function describeNoFailover({ clients, meanwhile }: Fault): string {
 }
 
 function describeIsolatedMembers({ clients, failover_ms: failoverMs }: Fault): string {
-  if (clients?.state === "not-recovered") return "; members that were cut off did not recover";
+  if (clients?.state === "not-recovered")
+    return "; members that were cut off had not recovered when the measure phase ended";
   if (clients?.ms == null || clients.ms === failoverMs) return "";
   return `; members that were cut off acknowledged writes again after ${formatMs(clients.ms)}`;
 }

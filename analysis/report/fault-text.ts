@@ -5,7 +5,7 @@ import type { Summary } from "../../schema/results/summary.ts";
 import type { LinkOutcome } from "../../schema/results/summary-faults.ts";
 import type { FaultEvidence } from "../../schema/run/spec.ts";
 import { linkAspectRules, linkTolerances } from "../metrics/link-aspects.ts";
-import { formatBits, formatMs, formatRange, formatRatio, plural } from "./format.ts";
+import { formatBits, formatMs, formatRange, formatRatio, plural, recoveryText } from "./format.ts";
 
 const formatPacketRatio = (value: number): string => formatRatio(value, 1);
 
@@ -51,6 +51,17 @@ export const finalityLegend = ({ faults }: Summary): string =>
   faults.some(({ finality }) => finality)
     ? " The finality gap is the longest time without a new final block; the longest gap covers only responses. After a halt, recovery also waits for a final block."
     : "";
+
+/**
+ * Describes a disturbance that began at `fromMs` and outlasted the measure phase. If the run passed, the network
+ * worked later, so only a lower bound is known.
+ */
+export function unrecoveredText({ verdict, started, phases }: Summary, fromMs: number | null): string {
+  if (verdict !== "pass") return recoveryText("not-recovered", null);
+  if (fromMs === null || started === null || phases === null) return "unknown";
+  const observedMs = Date.parse(started) + phases.warmup_ms + phases.measure_ms - fromMs;
+  return observedMs > 0 ? `at least ${formatMs(observedMs)}` : "unknown";
+}
 
 export type ObservedLeaders = Pick<FaultEvidence, "leaderBefore" | "leaderAfter">;
 

@@ -2,7 +2,14 @@ import { allCheckers } from "../../schema/checkers/registry.ts";
 import { hasAffectedLinks } from "../../schema/links/link-set.ts";
 import type { CheckerResult, Summary, TextTable } from "../../schema/results/summary.ts";
 import { endOfFault } from "../../schema/run/spec.ts";
-import { disruptionTerm, faultText, faultVerificationOf, hasNewLeader, heightText } from "./fault-text.ts";
+import {
+  disruptionTerm,
+  faultText,
+  faultVerificationOf,
+  hasNewLeader,
+  heightText,
+  unrecoveredText,
+} from "./fault-text.ts";
 import {
   affectedMembersText,
   disturbedWritesText,
@@ -61,7 +68,8 @@ function finalityRow(summary: Summary, name: string): string[] {
 }
 
 /** Returns the table of faults. It has a column for the new leader only if a fault changed the leader. */
-export function faultsTable({ faults }: Summary): SummaryTable {
+export function faultsTable(summary: Summary): SummaryTable {
+  const { faults } = summary;
   const ifLeaderChanged = (cell: string): string[] => (faults.some(hasNewLeader) ? [cell] : []);
   const hasBlocks = faults.some(({ finality }) => finality);
   const ifBlocks = (cell: string): string[] => (hasBlocks ? [cell] : []);
@@ -83,15 +91,17 @@ export function faultsTable({ faults }: Summary): SummaryTable {
       const since = (atMs: number | null): string =>
         atMs === null || fault.actedAtMs === null ? "–" : `+${formatMs(atMs - fault.actedAtMs)}`;
       const { finality, failover } = fault;
+      const disruption =
+        failover.state === "not-recovered" ? unrecoveredText(summary, fault.actedAtMs) : failoverText(fault);
       return [
         `${position + 1}: ${faultText(fault)} ${hasAffectedLinks(fault) ? "on " : ""}${affectedMembersText(fault)}${heightText(fault)}`,
         { state: isProved ? "good" : "bad", text },
         ...ifBlocks(finality ? formatTenths(finality.gap_ms) : "unknown"),
-        finality?.halt && failover.state === "none" ? "halted" : failoverText(fault),
+        finality?.halt && failover.state === "none" ? "halted" : disruption,
         gapText(fault),
         ...ifLeaderChanged(hasNewLeader(fault) ? since(fault.leaderAfterAtMs) : "–"),
         since(endOfFault(fault)),
-        faultRecoveryText(fault),
+        faultRecoveryText(fault, summary),
         disturbedWritesText(fault),
       ];
     }),
@@ -99,11 +109,12 @@ export function faultsTable({ faults }: Summary): SummaryTable {
 }
 
 /** Formats the time from the end of a fault until writes were back to normal and a halted chain had resumed. */
-function faultRecoveryText({ meanwhile, finality }: Summary["faults"][number]): string {
+function faultRecoveryText(fault: Summary["faults"][number], summary: Summary): string {
+  const { meanwhile, finality } = fault;
   const { state, ms } = meanwhile?.recovery ?? { state: "unknown", ms: null };
   const resumedMs = finality?.halt?.recovery_ms;
-  if (resumedMs === null) return recoveryText("not-recovered", null);
-  if (resumedMs === undefined || state === "not-recovered") return recoveryText(state, ms);
+  if (resumedMs === null || state === "not-recovered") return unrecoveredText(summary, endOfFault(fault));
+  if (resumedMs === undefined) return recoveryText(state, ms);
   if (state === "unknown") return resumedMs === 0 ? "unknown" : `at least ${formatMs(resumedMs)}`;
   return formatMs(Math.max(resumedMs, ms ?? 0));
 }

@@ -75,3 +75,16 @@ test.each([
   expect(faultsTable(summaryWith(changes)).heads.includes("new leader:")).toBe(isShown);
   expect(descriptionOf(changes)?.includes("became the leader")).toBe(isShown);
 });
+
+test("a disturbance that outlasts the measure phase is a lower bound in a run that passed", () => {
+  const open = summaryWith({
+    failover: { ...fault.failover, state: "not-recovered" },
+    failover_ms: null,
+    meanwhile: { ...meanwhile, recovery: { state: "not-recovered", ms: null } },
+  });
+  const cellsOf = (verdict: "pass" | "fail") =>
+    faultsTable({ ...open, verdict }).rows[0]?.filter((cell) => /^(not recovered|at least)/.test(String(cell)));
+  expect(cellsOf("fail")).toEqual(["not recovered", "not recovered"]);
+  expect(cellsOf("pass")).toEqual(["at least 6 s", "at least 2.8 s"]);
+  expect(describeFaults(open)[0]).toContain("still failing or late when the measure phase ended");
+});
