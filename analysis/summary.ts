@@ -11,6 +11,7 @@ import {
   summaryVersion,
 } from "../schema/results/summary.ts";
 import { systemOf } from "../schema/systems/index.ts";
+import { findCaveats } from "./caveats.ts";
 import { lacksEvidence, runCheckers, toCheckerResult, withViolations } from "./checkers/run-checkers.ts";
 import { clockDriftMs } from "./checks/clock.ts";
 import { connectorExceptionWarnings } from "./checks/connector-exceptions.ts";
@@ -164,10 +165,7 @@ function summaryOf(data: RunData, whole: CompleteRun | null): z.input<typeof sum
   const { reasons, warnings, checks } = reportValidity(data, outcomes, decision);
   const links = whole === null ? null : linksSummary(whole);
   const memoryTrend = whole && describeMemoryGrowth(whole);
-  const caveats = [
-    ...(whole?.checked.flatMap(({ judgement }) => judgement.caveats ?? []) ?? []),
-    ...(memoryTrend ? [memoryTrend] : []),
-  ];
+  const caveats = whole === null ? [] : findCaveats(whole);
   const reference = whole === null ? undefined : referenceOf(whole);
   return {
     schema: summaryVersion,

@@ -64,6 +64,8 @@ export interface BuiltInJudgement extends Judgement {
   readonly notes?: readonly string[];
   /** What got worse without violating a property, as clauses that complete "pass, but". */
   readonly caveats?: readonly string[];
+  /** Describes for a property the damage that the checker saw and tolerates. The verdict states it as a caveat. */
+  readonly tolerated?: Readonly<Record<string, string>>;
   /** The periods without progress, for the timeline. */
   readonly halts?: readonly HaltPeriod[];
   /** Explains why a metric has no value, or why its value proves nothing. */

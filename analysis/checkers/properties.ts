@@ -11,7 +11,7 @@ type Requirements = Pick<Experiment, "objectives" | "waive">;
 
 /**
  * Determines the state of each property of a checker. The order of precedence is: a waiver, a violation, an evidence
- * gap, a violation that an objective allows, `notApplicable`, `notChecked`, and evidence. A property with none of these
+ * gap, a violation that an objective allows, `tolerated`, `notApplicable`, `notChecked`, and evidence. A property with none of these
  * is unknown.
  *
  * @throws Error if the judgement names a property or a kind of violation that the checker does not declare
@@ -30,9 +30,11 @@ export function evaluateChecker(
 
   const stateOf = (name: string, title: string): Omit<PropertyResult, "name" | "checker" | "title"> | undefined => {
     const own = violations.filter(({ property }) => property === name);
+    const tolerated = judgement.tolerated?.[name];
     if (waive.includes(name)) {
-      const text = `the experiment waives it${own[0] === undefined ? "" : `, and it was violated: ${own[0].text}`}`;
-      return { state: "not-checked", text, waived: true };
+      const damage = own[0]?.text ?? tolerated;
+      if (damage === undefined) return { state: "not-checked", text: "the experiment waives it", waived: true };
+      return { state: "violated", text: damage, allowed: true, waived: true, ...(!own[0] && { tolerated: true }) };
     }
     const failing = own.find(({ isAllowed }) => !isAllowed);
     if (failing !== undefined) return { state: "violated", text: failing.text };
@@ -41,6 +43,7 @@ export function evaluateChecker(
       doubts.find(({ property }) => property === name) ?? doubts.find(({ property }) => !property && isApplicable);
     if (doubt !== undefined) return { state: "unknown", text: withoutPeriod(doubt.text) };
     if (own[0] !== undefined) return { state: "violated", text: own[0].text, allowed: true };
+    if (tolerated !== undefined) return { state: "violated", text: tolerated, allowed: true, tolerated: true };
     if (!isApplicable) return undefined;
     const whyNot = judgement.notChecked?.[name];
     if (whyNot) return { state: "not-checked", text: withoutPeriod(whyNot) };

@@ -1,7 +1,15 @@
 import type { Objective } from "../../schema/objectives/objectives.ts";
 import { minSuccessRatio } from "../../schema/objectives/sample-requirements.ts";
 import type { ObjectiveResult } from "../../schema/results/summary.ts";
-import { formatRatio } from "../report/format.ts";
+import { endOfFault, startOfFault } from "../../schema/run/spec.ts";
+import type { MeasuredRun } from "../measured-run.ts";
+import { formatCount, formatRatio, plural } from "../report/format.ts";
+import { forEachOperation } from "../results/events.ts";
+
+/** Failures are stated from this number and this share of an operation, which leaves its p99 without a value. */
+const manyFailures = { count: 3, share: 0.01 };
+/** Failures within this time after a fault are part of the recovery. */
+const recoveryMs = 15_000;
 
 /**
  * Returns the operations that mostly failed without an objective that allows it. Such an objective is on the success
@@ -40,5 +48,34 @@ export function impliedSuccessObjectives(
       implied: true,
       reason: `only ${formatRatio(value)} of ${operation} succeeded; to allow that, add an objective on ${metric}`,
     };
+  });
+}
+
+/** Returns a clause for each operation that often failed in the measure phase, apart from the faults and their recovery. */
+export function describeFailedOperations({
+  conductor,
+  workers,
+  totals,
+}: Pick<MeasuredRun, "conductor" | "workers" | "totals">): string[] {
+  const disturbances = conductor.faults.flatMap((fault) => {
+    const fromMs = startOfFault(fault);
+    return fromMs === null ? [] : { fromMs, toMs: (endOfFault(fault) ?? Infinity) + recoveryMs };
+  });
+  const when = disturbances.length === 0 ? "" : ` outside the faults and the ${recoveryMs / 1000} s after each`;
+  return [...totals].flatMap(([name, total]) => {
+    if (total.failed < manyFailures.count) return [];
+    let count = 0;
+    let failed = 0;
+    forEachOperation(
+      workers,
+      ({ measured, ok, intendedMs, completedMs }) => {
+        if (!measured || disturbances.some(({ fromMs, toMs }) => completedMs >= fromMs && intendedMs <= toMs)) return;
+        count += 1;
+        if (!ok) failed += 1;
+      },
+      [name],
+    );
+    const isMany = failed >= manyFailures.count && failed > manyFailures.share * count;
+    return isMany ? `${formatCount(failed)} of ${plural(count, `${name} operation`)} failed${when}` : [];
   });
 }

@@ -51,12 +51,13 @@ const countWithVerb = (count: number, one: string, many?: string): string =>
   `${plural(count, one, many)} ${count === 1 ? "was" : "were"}`;
 
 function passReason(summary: Summary): string {
-  const { properties = [] } = summary;
+  const { properties = [], chain_start: start } = summary;
   // A lower bound of 0 only lifts a default, and cannot be missed.
   const objectives = summary.objectives.filter(
     ({ kind, min, max }) => kind !== "ratio" || min !== 0 || max !== undefined,
   );
   const namesOf = (wanted: string): string[] => properties.flatMap(({ name, state }) => (state === wanted ? name : []));
+  const isWithinObjectives = !properties.some(({ allowed, waived, tolerated }) => allowed && (waived || tolerated));
   const held = namesOf("held").length;
   const shown = [
     ...(held > 0 ? [`${plural(held, "property", "properties")} held`] : []),
@@ -68,8 +69,12 @@ function passReason(summary: Summary): string {
       : [`${countWithVerb(names.length, "property", "properties")} ${what} (${names.join(", ")})`];
   return [
     shown.join(" and ") || successShare(summary),
-    ...exception(namesOf("violated"), "violated within the objectives"),
+    ...exception(
+      namesOf("violated"),
+      isWithinObjectives ? "violated within the objectives" : "violated without failing the run",
+    ),
     ...exception(namesOf("not-checked"), "not checked"),
+    ...(start === undefined ? [] : [`the run started at height ${start.height}, with the data of ${start.source}`]),
   ].join("; ");
 }
 

@@ -4,7 +4,7 @@ import { conclusion } from "./conclusion.ts";
 import { damageSentences, damageTitle, numbered } from "./damage-text.ts";
 import { formatBounds, upperFirst } from "./format.ts";
 import { emptyHtml, type Html, html } from "./html/markup.ts";
-import { distinctObjectives, measuredValue } from "./requirements.ts";
+import { distinctObjectives, measuredValue, whyAllowed } from "./requirements.ts";
 import { terminalTable } from "./terminal.ts";
 
 /** A JUnit test case. `message` is the one-line summary of a failure. */
@@ -128,7 +128,11 @@ function propertyCase(property: PropertyResult, summary: Summary): JunitCase {
     return { name, outcome: "failed", message: `${state}: ${text}`, text: `${text}${proofText(property, summary)}` };
   }
   if (!summary.valid) return { name, outcome: "skipped", text: invalidRunText };
-  return { name, outcome: "passed", text: `${state === "held" ? "held" : "violated within the objectives"}: ${text}` };
+  return {
+    name,
+    outcome: "passed",
+    text: `${state === "held" ? "held" : `violated, but ${whyAllowed(property)}`}: ${text}`,
+  };
 }
 
 function proofText({ name }: PropertyResult, { checkers = [] }: Summary): string {

@@ -32,14 +32,19 @@ export function duplicatesProperty(objective: ObjectiveResult, property: Propert
   return objective.property === property.name;
 }
 
-function propertyRow({ title, state, text, allowed }: PropertyResult, isValid: boolean): Requirement {
+/** Returns the reason why a violated property does not fail the run. */
+export const whyAllowed = ({ waived, tolerated }: PropertyResult): string =>
+  waived ? "waived" : tolerated ? "tolerated" : "allowed by an objective";
+
+function propertyRow(property: PropertyResult, isValid: boolean): Requirement {
+  const { title, state, text, allowed } = property;
   const results: Record<PropertyResult["state"], StatusBadge> = {
     held: { state: isValid ? "good" : "open", text: "held" },
     violated: allowed ? { state: "doubt", text: "violated" } : { state: "bad", text: "violated" },
     unknown: { state: "doubt", text: "unknown" },
     "not-checked": { state: "open", text: "not checked" },
   };
-  return { name: title, result: results[state], evidence: allowed ? `${text} (allowed by an objective)` : text };
+  return { name: title, result: results[state], evidence: allowed ? `${text} (${whyAllowed(property)})` : text };
 }
 
 function objectiveRow(objective: ObjectiveResult, isValid: boolean): Requirement {

@@ -104,13 +104,15 @@ const propertyResultSchema = z.strictObject({
   name: z.string(),
   checker: z.string(),
   title: z.string(),
-  /** `not-checked` means that the experiment waives the property, or is not designed to verify it. */
+  /** `not-checked` means that the experiment waives the property or is not designed to verify it, and no damage was seen. */
   state: z.enum(["held", "violated", "unknown", "not-checked"]),
   /** The evidence, the first violation, or the reason, as a clause. */
   text: z.string(),
-  /** The property is violated, but within the bounds of an objective. */
+  /** The property is violated, but an objective allows that, or it is `waived` or `tolerated`. */
   allowed: z.literal(true).optional(),
   waived: z.literal(true).optional(),
+  /** The checker's own rules tolerate the damage, such as transactions that a mempool lost during a fault. */
+  tolerated: z.literal(true).optional(),
 });
 export type PropertyResult = z.output<typeof propertyResultSchema>;
 
@@ -168,7 +170,9 @@ export const summarySchema = z.strictObject({
   blind_spots: z.array(z.string()).optional(),
   /** What got worse without failing the run, as clauses that complete "pass, but". Absent if nothing did. */
   caveats: z.array(z.string()).optional(),
-  /** Describes a steady growth of the members' memory. Absent if there was none. */
+  /** The final height at which the run found a chain whose volumes were filled, and the field that named the data. */
+  chain_start: z.strictObject({ height: z.int(), source: z.enum(["network.from", "volume.from"]) }).optional(),
+  /** Describes a steady growth of the members' memory, as one of the `caveats` does. Absent if there was none. */
   memory_trend: z.string().optional(),
   objectives: z.array(objectiveResultSchema),
   /** Every metric that has a value, in the unit of its kind. */

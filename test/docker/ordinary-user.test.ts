@@ -74,7 +74,7 @@ describe.runIf(inject("docker").isRoot)("a user without root or compilers", { ti
         const code = line.includes("run scenarios/wipe.yaml") ? 1 : 0; // The page says that etcd fails this scenario.
         const { stdout } = await expectExit(code, line, index === 0 ? machine.home : project);
         if (line === "npx orrery new") await editFiles();
-        if (/orrery (run|check)/.test(line)) verdicts.push(...(/\b(?:PASS|FAIL)(?=:)/.exec(stdout) ?? []));
+        if (/orrery (run|check)/.test(line)) verdicts.push(...(/\b(?:PASS|FAIL)(?=[:,])/.exec(stdout) ?? []));
       }
       expect(verdicts).toEqual(["PASS", "PASS", "PASS", "FAIL"]);
       const downloaded = [...proxy.served].map((url) => basename(url)).join();

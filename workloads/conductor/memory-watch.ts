@@ -1,8 +1,9 @@
+import { once } from "node:events";
 import { log } from "../../nodes/shared/log.ts";
 import { messageOf } from "../../schema/errors.ts";
 import type { PodRecord } from "../../schema/network/member-pods.ts";
 import { type MemorySeries, minMemorySpanMs } from "../../schema/results/memory.ts";
-import { exemptPods, type RunSpec } from "../../schema/run/spec.ts";
+import { exemptPods, podShell, type RunSpec } from "../../schema/run/spec.ts";
 import { shellCommand } from "./faults/signal-scripts.ts";
 import type { Kubernetes } from "./kubernetes.ts";
 import { pause } from "./pause.ts";
@@ -11,9 +12,12 @@ const maxPods = 20;
 const maxSamples = 60;
 /** The interval at which new pods are looked for. */
 const pollMs = 1_000;
+/** Kernels before Linux 6.2 reveal the number of open files only by listing them, which stops at this count. */
+const maxListedFiles = 10_000;
+const volumeLimitMs = 5_000;
 
 interface MemoryContext {
-  readonly kubernetes: Pick<Kubernetes, "exec">;
+  readonly kubernetes: Pick<Kubernetes, "exec" | "pod">;
   readonly now: () => number;
   readonly over: AbortSignal;
 }
@@ -26,12 +30,16 @@ interface MemoryContext {
 const samplingCommand = (count: number, seconds: number) =>
   shellCommand(`left=${count}
 while [ $((left -= 1)) -ge 0 ]; do
-  echo $(/bin/busybox grep -hs RssAnon: /proc/[0-9]*/status) || exit
+  files=$(($(/bin/busybox stat -c '%s +' /proc/[0-9]*/fd 2> /dev/null) 0))
+  [ $files -gt 0 ] ||
+    files=$(/bin/busybox find /proc/[0-9]*/fd -type l 2> /dev/null | /bin/busybox head -n ${maxListedFiles} | /bin/busybox wc -l)
+  echo $(/bin/busybox grep -hs RssAnon: /proc/[0-9]*/status) Files: $files || exit
   /bin/busybox sleep ${seconds}
 done`);
 
 /**
- * Samples the memory of the network's pods until the load ends. In a large network, it takes an evenly spaced selection.
+ * Samples the memory and the open files of the network's pods until the load ends, and measures their volumes when the
+ * run is over. In a large network, it takes an evenly spaced selection.
  *
  * @param records The records that the pod watch keeps up to date
  */
@@ -49,18 +57,43 @@ export async function watchMemory(
   const judged = spec.endpoints.map(({ pod }) => pod).filter((pod) => !exempt.includes(pod));
   const selected = judged.toReversed().filter((_, place) => place % Math.ceil(judged.length / maxPods) === 0);
   const series = new Map<string, MemorySeries>();
+  const runningPods = () =>
+    records.filter(({ pod, readyAtMs, goneAtMs }) => readyAtMs !== null && goneAtMs === null && selected.includes(pod));
   // The drivers measure the noise of the idle machine until the start.
   await pause(startAtMs - now(), over);
   for (; !over.aborted && now() < endMs - minMemorySpanMs; await pause(pollMs, over)) {
-    for (const { pod, uid, readyAtMs, goneAtMs } of records) {
-      if (series.has(uid) || readyAtMs === null || goneAtMs !== null || !selected.includes(pod)) continue;
+    for (const { pod, uid } of runningPods()) {
+      if (series.has(uid)) continue;
       const own: MemorySeries = { pod, uid, samples: [] };
       series.set(uid, own);
       void samplePod(spec, own, endMs, context);
     }
   }
-  await pause(endMs - now(), over);
-  return [...series.values()].filter(({ samples }) => samples.length > 0);
+  if (!over.aborted) await once(over, "abort");
+  // A run that ended early does not wait for its volumes.
+  const measurements = (now() < endMs ? [] : runningPods()).map(async ({ pod, uid }) => {
+    const volumeBytes = await measureVolume(spec, pod, context);
+    if (volumeBytes !== undefined) series.set(uid, { pod, uid, samples: series.get(uid)?.samples ?? [], volumeBytes });
+  });
+  await Promise.all(measurements);
+  return [...series.values()].filter(({ samples, volumeBytes }) => samples.length > 0 || volumeBytes !== undefined);
+}
+
+/** Returns the size of a pod's largest persistent mount. Sizes are not added up, because one mount can contain another. */
+async function measureVolume({ pods: { namespace } }: RunSpec, pod: string, { kubernetes }: MemoryContext) {
+  try {
+    const { volumePaths = [] } = (await kubernetes.pod(namespace, pod)) ?? {};
+    if (volumePaths.length === 0) return undefined;
+    const command = { container: podShell.container, command: ["/bin/busybox", "du", "-skx", ...volumePaths] };
+    // The command fails if a file disappears while it runs, but still prints the total.
+    const { output, failure } = await kubernetes.exec(namespace, pod, command, { limitMs: volumeLimitMs });
+    const sizes = [...output.matchAll(/^(\d+)\t/gm)].map(([, kibibytes]) => 1024 * Number(kibibytes));
+    if (sizes.length === 0) throw new Error(failure ?? output);
+    return Math.max(...sizes);
+  } catch (error) {
+    log("warn", "the volume of a pod could not be measured", { pod, failure: messageOf(error) });
+    return undefined;
+  }
 }
 
 async function samplePod(
@@ -75,9 +108,11 @@ async function samplePod(
   const onOutput = (text: string): void => {
     const lines = `${unfinished}${text}`.split("\n");
     unfinished = lines.pop() ?? "";
-    const sizes = [...(lines.at(-1) ?? "").matchAll(/RssAnon: (\d+) kB/g)];
+    const line = lines.at(-1) ?? "";
+    const files = Number(/Files: (\d+)/.exec(line)?.[1] ?? 0);
+    const sizes = [...line.matchAll(/RssAnon: (\d+) kB/g)];
     const bytes = sizes.reduce((sum, [, kibibytes]) => sum + 1024 * Number(kibibytes), 0);
-    if (bytes > 0) samples.push({ atMs: Math.round(now()), bytes });
+    if (bytes > 0) samples.push({ atMs: Math.round(now()), bytes, ...(files > 0 && { files }) });
   };
   const command = samplingCommand(Math.ceil(leftMs / 1000 / seconds), seconds);
   const { failure } = await kubernetes

@@ -139,7 +139,7 @@ export function judge(analyzed: JudgeInput, settings: ChainRun["settings"]): Bui
     warnings: lateFaultWarnings(run),
     samples: lookup.samples,
     halts: haltPeriodsOf(run, gaps),
-    amend: (summary) => withChainFields(summary, run, gaps, findings),
+    amend: (summary) => withChainFields(summary, run, gaps, findings, experiment),
     explain: (metric) => {
       if (/_(transactions|entries)$/.test(metric) && lookup.acknowledged === 0)
         return `no ${run.terms.transaction} was acknowledged`;

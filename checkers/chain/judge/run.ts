@@ -41,6 +41,7 @@ export interface ChainFindings {
   readonly metrics: Record<string, number>;
   readonly held: Partial<Record<ChainProperty, string>>;
   readonly notChecked: Partial<Record<ChainProperty, string>>;
+  readonly tolerated: Partial<Record<ChainProperty, string>>;
   readonly notApplicable: ChainProperty[];
   readonly violations: Violation[];
   readonly unknown: (EvidenceGap & { readonly property?: ChainProperty })[];
@@ -53,6 +54,7 @@ export const emptyFindings = (): ChainFindings => ({
   metrics: {},
   held: {},
   notChecked: {},
+  tolerated: {},
   notApplicable: [],
   violations: [],
   unknown: [],

@@ -88,7 +88,7 @@ function judgeInclusion(
     const unexplained = lost.filter(({ dueMs }) => dueMs > run.lastChecks[0].timeline.faultsToMs).length;
     const text = `${cause}, and no fault explains ${unexplained === lost.length ? "that" : `${formatCount(unexplained)} of them`}.`;
     if (unexplained > 0) findings.unknown.push({ text, fix: fixes.lost, property: "inclusion" });
-    findings.notChecked.inclusion = `${cause} before the last fault ended, which counts only with an objective on lost_transactions`;
+    findings.tolerated.inclusion = `${cause} before the last fault ended, which fails a run only with an objective on lost_transactions`;
   } else if (acknowledged === 0) {
     findings.unknown.push({
       text: `no ${terms.transaction} was acknowledged.`,

@@ -67,6 +67,11 @@ describe("an experiment in a CI job", () => {
     expect(await check(script)).toMatchObject({ verdict, runs, repeated: runs === 2 ? [invalid] : [] });
   });
 
+  test("states the caveats of an earlier run, although the last one has none", async () => {
+    const { reason } = await check([{ ...pass, caveats: ["memory grew"] }, pass], { runs: 2 });
+    expect(reason).toMatch(/^The run passed, but memory grew; .* 2 runs passed/);
+  });
+
   test("does not retry an invalid run that found a violation", async () => {
     const properties: Summary["properties"] = [
       { name: "durability", checker: "durability", title: "No lost write", state: "violated", text: "1 lost" },

@@ -104,7 +104,8 @@ describe("a waiver", () => {
   test("allows a violation of the waived property, but the result still mentions the violation", () => {
     const { properties, violations } = outcome({ ...held, ...violation }, { waive: ["order"] });
     expect(properties[0]).toMatchObject({
-      state: "not-checked",
+      state: "violated",
+      allowed: true,
       waived: true,
       text: expect.stringContaining("block 3"),
     });

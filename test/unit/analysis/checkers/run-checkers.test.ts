@@ -149,7 +149,7 @@ test("a run passes if its violated property is waived", async () => {
   const editExperiment = (experiment: object) => ({ ...experiment, waive: ["forks"] });
   expect(statesOf(await analyseWithJudgement(forked, { editExperiment }))).toMatchObject({
     verdict: "pass",
-    forks: "not-checked",
+    forks: "violated",
   });
 });
 

@@ -1,11 +1,12 @@
 import { expect, test } from "vitest";
 import type { MeasuredRun } from "../../../../analysis/measured-run.ts";
-import { describeMemoryGrowth, memoryGrowth } from "../../../../analysis/metrics/memory-growth.ts";
+import { describeFileGrowth, describeMemoryGrowth, memoryGrowth } from "../../../../analysis/metrics/memory-growth.ts";
 
 function runWith(mebibytesAt: (second: number) => number, seconds = 40, ends: { atMs: number }[] = []) {
   const samples = Array.from({ length: seconds }, (_, second) => ({
     atMs: 1000 * second,
     bytes: 2 ** 20 * mebibytesAt(second),
+    files: mebibytesAt(second),
   }));
   const conductor = { memory: [{ pod: "kv-0", uid: "one", samples }], members: { pods: [{ uid: "one", ends }] } };
   return { spec: { phases: { measureMs: 1000 * seconds } }, measureFromMs: 0, conductor } as MeasuredRun;
@@ -32,4 +33,12 @@ test("a restart does not hide a leak", () => {
 
 test("a short run has no value", () => {
   expect(memoryGrowth(runWith((second) => 10 * second, 15))).toContain("no member's memory was sampled");
+});
+
+test.each<[string, (second: number) => number, string | undefined]>([
+  ["a leak", (second) => 20 + 3 * second, "the number of open files of kv-0 grew steadily from 20 to 137 in 39 s"],
+  ["a few new database files", (second) => 20 + second, undefined],
+  ["connections that wait during a fault", (second) => (second > 25 ? 20 * (second - 25) : 20), undefined],
+])("the growth of open files with %s", (_, filesAt, clause) => {
+  expect(describeFileGrowth(runWith(filesAt))).toBe(clause);
 });

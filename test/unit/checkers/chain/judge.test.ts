@@ -126,7 +126,9 @@ describe("chain metrics", () => {
     ];
     expect(await judgeSimulated({ ...withLostTransaction, faults })).toMatchObject({
       verdict: "pass",
-      states: { inclusion: "not-checked" },
+      properties: expect.arrayContaining([
+        expect.objectContaining({ name: "inclusion", state: "violated", allowed: true, tolerated: true }),
+      ]),
     });
     const objectives = [{ metric: "lost_transactions", max: 1 }];
     expect((await judgeSimulated({ ...withLostTransaction, objectives })).verdict).toBe("pass");

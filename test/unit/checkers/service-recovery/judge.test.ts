@@ -60,7 +60,7 @@ test("the service property also applies to a run without faults, and an experime
   expect(await serviceResult({ killAtMs: null })).toMatchObject({ verdict: "pass", state: "held" });
   expect(await serviceResult(permanentOutage, withFields({ waive: ["service"] }))).toMatchObject({
     verdict: "pass",
-    state: "not-checked",
+    state: "violated",
   });
 });
 
