@@ -676,3 +676,21 @@ recovery-phase/slow-import:
   properties:
     held: [agreement, inclusion, readiness, recovery, retention, service, uniqueness]
     violated: [catch-up]
+safety/wrong-state:
+  right: fail
+  reason: The state depends on the time at which a block is applied, so a wiped member that syncs again computes another state from the same blocks.
+  properties:
+    held: [agreement, catch-up, inclusion, readiness, recovery, retention, service, uniqueness]
+    violated: [state]
+safety/stale-reads:
+  right: fail
+  reason: An isolated etcd member serves reads of the v2 API without a quorum, after the others have acknowledged newer writes.
+  properties:
+    held: [convergence, durability, leadership, readiness, service]
+    violated: [linearizability]
+safety/changed-saved-data:
+  right: fail
+  reason: The migration of an upgrade changes the transactions of old blocks of the saved network.
+  properties:
+    held: [durability, linearizability, readiness, recovery, retention, service, upgrade]
+    violated: [saved-data]
