@@ -325,7 +325,7 @@ liveness/cometbft-heartbeat:
         state,
         uniqueness,
       ]
-    not-checked: [inclusion]
+    violated: [inclusion]
 liveness/committee:
   right: pass
   reason: Four validators share three seats, and each signs whenever it has one.
@@ -353,7 +353,7 @@ liveness/long-outage:
   reason: The only proposer restarts at the end of the load, and makes no block again. The recording ends before the deadline.
   properties:
     held: [agreement, catch-up, readiness, retention, service, uniqueness]
-    not-checked: [inclusion]
+    violated: [inclusion]
     unknown: [recovery]
 liveness/migration:
   right: pass
@@ -576,7 +576,7 @@ recovery-phase/cometbft-heartbeat:
         state,
         uniqueness,
       ]
-    not-checked: [inclusion]
+    violated: [inclusion]
 recovery-phase/committee:
   right: pass
   reason: Four validators share three seats, and each signs whenever it has one.
@@ -612,8 +612,8 @@ recovery-phase/long-outage:
   reason: The only proposer restarts at the end of the load, and makes no block again.
   properties:
     held: [agreement, readiness, retention, service, uniqueness]
-    not-checked: [catch-up, inclusion]
-    violated: [recovery]
+    not-checked: [catch-up]
+    violated: [inclusion, recovery]
 recovery-phase/never-proposes:
   right: fail
   reason: A validator with an equal weight votes, but none of its proposals is committed.
