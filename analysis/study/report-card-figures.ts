@@ -80,6 +80,7 @@ export function setupLines(rows: readonly ReportCardRow[]): string[] {
     ...line("Program", ({ programs }) => programs),
     ...line("Commit", ({ commit }) => (commit === undefined ? [] : [commit])),
     ...line("Network", ({ size }) => [size]),
+    ...line("Data", ({ savedAt }) => (savedAt === undefined ? [] : [`the network saved at ${savedAt}`])),
     ...line("Load", ({ load }) => [load]),
     ...baselineLines(rows),
   ];

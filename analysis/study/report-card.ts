@@ -5,7 +5,7 @@ import type { StudyRecord, StudyRun } from "../../schema/study/record.ts";
 import { timingIn } from "../../schema/study/scenarios.ts";
 import { baselineScenario } from "../../schema/study/standard-scenarios.ts";
 import { statesCaveats } from "../report/conclusion.ts";
-import { formatNames, formatTenths, plural, upperFirst } from "../report/format.ts";
+import { formatNames, formatTenths, upperFirst } from "../report/format.ts";
 import type { StatusBadge } from "../report/html/markup.ts";
 import { runsLeft } from "./next-run.ts";
 import { hasBrokenBaseline, restartMsOf, runsOfScenario } from "./scenario-runs.ts";
@@ -73,7 +73,7 @@ export function reportCardOutcome(record: StudyRecord): Verdict | "inconclusive"
   return states.includes("not run") ? "inconclusive" : "pass";
 }
 
-/** Counts the scenarios that passed, and names those with caveats and all others. */
+/** Counts the scenarios that passed and failed, and names those with caveats and all others. */
 export function reportCardHeadline(record: StudyRecord): string {
   const rows = reportCardRows(record);
   const namesOf = (wanted: ScenarioState) => rows.flatMap(({ name, state }) => (state === wanted ? name : []));
@@ -85,7 +85,7 @@ export function reportCardHeadline(record: StudyRecord): string {
   const worse = rows.flatMap(({ name, run }) => (hasCaveats(run) ? name : []));
   const caveats =
     worse.length === 0 ? "" : `, but ${formatNames(worse)} ${worse.length === 1 ? "has" : "have"} caveats`;
-  return [`${namesOf("pass").length} of ${plural(rows.length, "scenario")} passed${caveats}.`, ...others].join(" ");
+  return [`${namesOf("pass").length} passed, ${namesOf("fail").length} failed${caveats}.`, ...others].join(" ");
 }
 
 /** Returns sentences on the limits of the card: what its runs cannot see, and by how much their times were scaled. */

@@ -18,6 +18,7 @@ export function scenarioDetailsOf(summary: Summary, spec: RunSpec): ScenarioDeta
     programs: [...new Set(containers.flatMap(({ image, digest }) => (digest ? programText(image, digest) : [])))],
     ...(summary.environment?.commit && { commit: commitText(summary.environment.commit) }),
     size: formatMembersAndOthers(members, spec.endpoints.length - members),
+    ...(spec.saved && { savedAt: spec.saved.savedAt }),
     load: loadText(spec),
     faultsMs: summary.faults.map((fault) => {
       const fromMs = startOfFault(fault);

@@ -24,6 +24,8 @@ const scenarioDetailsSchema = z.strictObject({
   /** The abbreviated commit of the project, if it is a Git repository. */
   commit: z.string().optional(),
   size: z.string(),
+  /** The time at which the network that the run started from was saved. */
+  savedAt: z.string().optional(),
   load: z.string(),
   /** The time for which each fault lasted during the load, or null if its start or end was not observed. */
   faultsMs: z.array(z.number().nullable()),

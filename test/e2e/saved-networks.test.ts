@@ -41,7 +41,7 @@ describe.skipIf(!cluster.available)("a saved network", { timeout: 1_200_000 }, (
       "--results",
       folder,
     );
-    expect(card).toMatch(/PASS: 3 of/);
+    expect(card).toMatch(/PASS: 3 passed, 0 failed/);
   });
 
   test("reveals migrations that damage only old data, which pass from the genesis", async () => {

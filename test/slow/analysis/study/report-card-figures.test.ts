@@ -120,3 +120,8 @@ test("an older record still shows its halts and losses, and an invalid row shows
   expect(studyText(cardOf([older]))).toMatch(/restart-all +21\.6 s +5\n/);
   expect(studyText(cardOf(Array(3).fill({ ...lossy, verdict: "invalid" })))).not.toContain("lost");
 });
+
+test("the setup names the saved network that the runs started from", async () => {
+  const run = await runOf("no-fault", "safety/changed-saved-data");
+  expect(studyText(cardOf([run]))).toMatch(/\nData: the network saved at \d{4}-/);
+});

@@ -60,7 +60,7 @@ describe("a report card", () => {
   test.each([1, 3, 12, 32])("runs each row once with %i slots, and fails the same rows", async (slots) => {
     const behavior = (name?: string) => (name === "wipe" || name === "split") && ({ verdict: "fail" } as const);
     const { record, rows, mostAtOnce } = await simulate(card, slots, { behavior });
-    expect(studyHeadline(record)).toBe("10 of 12 scenarios passed. Failed: wipe, split.");
+    expect(studyHeadline(record)).toBe("10 passed, 2 failed. Failed: wipe, split.");
     expect([rows.length, mostAtOnce]).toEqual([11, Math.min(slots, 11)]);
   });
 
