@@ -10,6 +10,7 @@ import { baselineScenario } from "../../schema/study/standard-scenarios.ts";
 import { mainReason } from "../report/advice.ts";
 import { conclusion } from "../report/conclusion.ts";
 import { otherDamageText } from "../report/damage-text.ts";
+import type { WorkerData } from "../results/read-run.ts";
 import { runsLeft } from "./next-run.ts";
 
 /** The parts of a study that decide its next run. */
@@ -68,8 +69,8 @@ export function nextTimingOf(scenario: Scenario, plan: ScenarioPlan, runs: reado
 }
 
 /**
- * Returns the time that a network may need to serve again after a scenario's fault. The recovery phase cannot replace
- * this time, because linearizability and the objectives cover only the measured load.
+ * Returns the time that a network may need to serve again after a scenario's fault. The plan does not rely on the
+ * recovery phase for this time, because linearizability and the objectives cover only the measured load.
  */
 function allowanceMsOf({ standard }: Scenario, runs: readonly StudyRun[]): number {
   const kind = standard?.fault?.kind;
@@ -100,6 +101,19 @@ function rowConclusion(summary: Summary): string {
 
 /** A shorter load after the fault cannot show that the network works again. */
 const leastLoadAfterFaultMs = 5_000;
+const shortLoadCheck = "load-after-fault";
+
+/** Returns the time for which the load continued in the recovery phase. */
+export const recoveryLoadMsOf = (workers: readonly Pick<WorkerData, "result">[]): number =>
+  Math.max(
+    0,
+    ...workers.map(({ result: { recovery } }) => (recovery?.hasLoad ? recovery.checkedAtMs - recovery.fromMs : 0)),
+  );
+
+/** Returns true if a run passed, even if its load ended too soon after the members were back for the card to accept it. */
+export const leavesHealthyNetwork = ({ verdict, against, seen }: StudyRun): boolean =>
+  verdict === "pass" ||
+  (against.includes(shortLoadCheck) && seen?.conclusive === true && seen.faults.every(({ backMs }) => backMs !== null));
 
 /**
  * Returns the fields of a scenario's run in the record. Orrery chooses the times of a standard scenario, so a pass for
@@ -109,19 +123,20 @@ export function scenarioResultOf(
   summary: Summary,
   seen: RunFindings,
   isStandard: boolean,
+  recoveryLoadMs = 0,
 ): Pick<StudyRun, "conclusion" | "blindSpots"> & Partial<Pick<StudyRun, "seen" | "verdict" | "against">> {
   const result = {
     conclusion: rowConclusion(summary),
     ...(summary.blind_spots && { blindSpots: summary.blind_spots }),
   };
   if (!isStandard) return result;
-  const latestMs = (summary.phases?.measure_ms ?? 0) - leastLoadAfterFaultMs;
+  const latestMs = (summary.phases?.measure_ms ?? 0) + recoveryLoadMs - leastLoadAfterFaultMs;
   const isConclusive = seen.conclusive && seen.faults.every(({ backMs }) => backMs !== null && backMs <= latestMs);
   if (summary.verdict !== "pass" || isConclusive) return { ...result, seen };
   return {
     seen,
     verdict: "invalid",
-    against: ["load-after-fault"],
+    against: [shortLoadCheck],
     conclusion: "the run passed, but the scenario needs more load after the fault to show that the network recovers.",
   };
 }

@@ -1,6 +1,11 @@
 import { formatSeconds, plural } from "../../analysis/report/format.ts";
 import { maxInvalidRuns, runsLeft, withRunning } from "../../analysis/study/next-run.ts";
-import { nextTimingOf, remainingScenarios, type ScenarioPlan } from "../../analysis/study/scenario-runs.ts";
+import {
+  leavesHealthyNetwork,
+  nextTimingOf,
+  remainingScenarios,
+  type ScenarioPlan,
+} from "../../analysis/study/scenario-runs.ts";
 import type { LoadedStudy } from "../../schema/study/load.ts";
 import { attemptsIn, matchesSettings, type StudyRecord, type StudyRun } from "../../schema/study/record.ts";
 import { blockGapMetricOf } from "../../schema/study/scenario-objectives.ts";
@@ -58,7 +63,12 @@ class ScenarioSource implements RunSource {
     });
     const standard = waiting.filter((scenario) => scenario.standard !== undefined);
     const before = scenarios.find(({ name }) => name === previous?.settings.scenario);
-    if (standard[0] !== undefined && previous?.verdict === "pass" && before?.standard !== undefined)
+    if (
+      standard[0] !== undefined &&
+      previous !== undefined &&
+      leavesHealthyNetwork(previous) &&
+      before?.standard !== undefined
+    )
       return { ...this.#runOf(standard[0], runs), needsNewNetwork: false };
 
     // Each network that is running the baseline will take one of the waiting scenarios.

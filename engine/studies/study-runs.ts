@@ -4,7 +4,7 @@ import { lackedCpu } from "../../analysis/checks/cpu-starvation.ts";
 import { toLoadedRun } from "../../analysis/compare/runs.ts";
 import { runFindingsOf, violationFindings } from "../../analysis/fault-search/run-findings.ts";
 import { scenarioDetailsOf } from "../../analysis/study/scenario-details.ts";
-import { scenarioResultOf } from "../../analysis/study/scenario-runs.ts";
+import { recoveryLoadMsOf, scenarioResultOf } from "../../analysis/study/scenario-runs.ts";
 import { EnvironmentError, fileInputError, type InputError } from "../../schema/errors.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
 import { isTwin } from "../../schema/network/validators.ts";
@@ -137,6 +137,7 @@ export class StudyRuns extends StackRuns implements StudyRunner {
     const networksBeside = summary.environment?.networksBeside;
     const count = endpoints.filter(isTwin).length / 2;
     const scenario = this.#study.scenarios?.find(({ name }) => name === settings.scenario);
+    const recoveryLoadMs = recoveryLoadMsOf(analysis.completeRun?.workers ?? []);
     return {
       run: summary.run,
       settings,
@@ -149,7 +150,8 @@ export class StudyRuns extends StackRuns implements StudyRunner {
       ...(kinds.length > 0 && { violations: kinds }),
       ...(count > 0 && { twins: { count, share: twinShare(endpoints) } }),
       ...(this.#study.break && { seen: runFindingsOf(analysis) }),
-      ...(scenario && scenarioResultOf(summary, runFindingsOf(analysis), scenario.standard !== undefined)),
+      ...(scenario &&
+        scenarioResultOf(summary, runFindingsOf(analysis), scenario.standard !== undefined, recoveryLoadMs)),
       ...(scenario && analysis.data.spec && { details: scenarioDetailsOf(summary, analysis.data.spec) }),
       record: toLoadedRun(analysis).record,
     };

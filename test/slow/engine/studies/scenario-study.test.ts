@@ -6,7 +6,7 @@ import { renderStudy } from "../../../../analysis/study/page.ts";
 import { reportCardRows } from "../../../../analysis/study/report-card.ts";
 import { reportCardSuite } from "../../../../analysis/study/report-card-formats.ts";
 import { renderStudyMarkdown } from "../../../../analysis/study/reports.ts";
-import { scenarioResultOf } from "../../../../analysis/study/scenario-runs.ts";
+import { recoveryLoadMsOf, scenarioResultOf } from "../../../../analysis/study/scenario-runs.ts";
 import type { StudyStep } from "../../../../engine/studies/recorded-runs.ts";
 import { writeScenarioFiles } from "../../../../engine/studies/scenario-files.ts";
 import { runScenarios } from "../../../../engine/studies/scenario-study.ts";
@@ -211,11 +211,7 @@ describe("a report card", () => {
 
   test("passes on one network if every scenario passes", async () => {
     const { record, redeployed } = await simulate(cometbft, () => undefined);
-    expect([studyOutcome(record), studyHeadline(record), redeployed]).toEqual([
-      "pass",
-      "12 of 12 scenarios passed.",
-      [],
-    ]);
+    expect([studyOutcome(record), studyHeadline(record), redeployed]).toEqual(["pass", "12 passed, 0 failed.", []]);
     expect(isStudyComplete(cometbft, record)).toBe(true);
   });
 
@@ -223,7 +219,7 @@ describe("a report card", () => {
     const study = await check("cometbft", {}, { skip: ["wipe"] });
     const { record, redeployed, stepOf } = await simulate(study, (name) => (name === "split" ? failed : undefined));
     expect(redeployed).toEqual(["clock-skew"]);
-    expect(studyText(record)).toContain("FAIL: 10 of 12 scenarios passed. Failed: split. Skipped: wipe.");
+    expect(studyText(record)).toContain("FAIL: 10 passed, 1 failed. Failed: split. Skipped: wipe.");
     expect(studyText(record)).toMatch(/✕ fail +split +The network splits/);
     expect(renderStudyMarkdown(record)).toMatch(/\| split \| ❌ fail \|.*\| Members &lt;forked&gt;\. \|/);
     expect(renderStudy(record)).toContain(`${stepOf("split")?.run}/report.html">split</a>`);
@@ -260,10 +256,7 @@ describe("a report card", () => {
     const wipes = steps.filter(({ settings }) => settings.scenario === "wipe");
     expect(wipes.map(({ loaded }) => loaded.experiment.workload.phases.measure)).toEqual([30_000, 55_000, 80_000]);
     expect(redeployed).toEqual(["wipe", "wipe", "late-start", "split"]);
-    expect([studyOutcome(record), studyHeadline(record)]).toEqual([
-      "invalid",
-      "11 of 12 scenarios passed. Invalid: wipe.",
-    ]);
+    expect([studyOutcome(record), studyHeadline(record)]).toEqual(["invalid", "11 passed, 0 failed. Invalid: wipe."]);
   });
 
   test("is inconclusive until it is complete, and resumes on a new network after an interruption", async () => {
@@ -318,6 +311,43 @@ describe("a report card", () => {
     ]);
     expect(verdictWith(null, false)).toBe("pass");
   });
+
+  test("counts the load of the recovery phase", async () => {
+    const { summary, completeRun } = await analyseSimulatedRun();
+    const faults = [{ kind: "kill", whom: "", atMs: 0, backMs: summary.phases?.measure_ms ?? 0, leaderMs: null }];
+    const verdictWith = (checkedAtMs: number, hasLoad: boolean) => {
+      const recovery = { fromMs: 1_000, checkedAtMs, settledMs: checkedAtMs, hasLoad, supply: [] };
+      const workers = completeRun?.workers.map(({ result }) => ({ result: { ...result, recovery } }));
+      const loadMs = recoveryLoadMsOf(workers ?? []);
+      return (
+        scenarioResultOf(summary, { conclusive: true, broken: [], faults }, true, loadMs).verdict ?? summary.verdict
+      );
+    };
+    expect([verdictWith(6_000, true), verdictWith(5_000, true), verdictWith(6_000, false)]).toEqual([
+      "pass",
+      "invalid",
+      "invalid",
+    ]);
+  });
+
+  test.each([
+    [29_000, []],
+    [null, ["wipe"]],
+  ])(
+    "repeats a pass with too little load on the same network if the member was back (%s)",
+    async (backMs, expected) => {
+      const seen = {
+        conclusive: true,
+        broken: [],
+        faults: [{ kind: "wipe", whom: "", atMs: 0, backMs, leaderMs: null }],
+      };
+      const { steps, redeployed } = await simulate(cometbft, (name, attempt) =>
+        name === "wipe" && attempt === 0 ? { verdict: "invalid", against: ["load-after-fault"], seen } : undefined,
+      );
+      expect(steps.filter(({ settings }) => settings.scenario === "wipe")).toHaveLength(2);
+      expect(redeployed).toEqual(expected);
+    },
+  );
 
   test("quotes why a run is invalid, even if the reason is too long for the run's conclusion", async () => {
     const { summary } = await analyseSimulatedRun();
