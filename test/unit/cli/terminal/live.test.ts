@@ -124,7 +124,7 @@ describe("the live view", () => {
       return describeLive(
         liveView(status({ atMs, workers }), {
           ...spec,
-          recovery: { limitMs: 100_000, outageMs: 30_000, unreadyMs: 60_000 },
+          recovery: { limitMs: 100_000, outageMs: 30_000, unreadyMs: 60_000, waived: [] },
         }),
       );
     };
