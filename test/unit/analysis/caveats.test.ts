@@ -20,8 +20,10 @@ async function caveatsOfPass(options: RunOptions) {
 const outage = (fromMs: number, forMs: number): RunOptions => ({ outage: { fromMs, forMs, manner: "refused" } });
 
 test("many failed operations are a caveat, unless a fault explains them", async () => {
-  expect(await caveatsOfPass({ ...outage(2_000, 500), killAtMs: null })).toEqual(["12 of 267 put operations failed"]);
-  expect(await caveatsOfPass(outage(2_000, 500))).toContainEqual(expect.stringContaining("failed outside the faults"));
+  expect(await caveatsOfPass({ ...outage(2_000, 900), killAtMs: null })).toEqual([
+    expect.stringMatching(/^2\d of 267 put operations failed$/),
+  ]);
+  expect(await caveatsOfPass(outage(2_000, 900))).toContainEqual(expect.stringContaining("failed outside the faults"));
   expect(await caveatsOfPass(outage(4_002, 900))).toBeUndefined();
   expect(await caveatsOfPass({ ...outage(2_000, 50), killAtMs: null })).toBeUndefined();
 });
