@@ -7,19 +7,21 @@ import fc from "fast-check";
 import { formatMs } from "../analysis/report/format.ts";
 import { messageOf } from "../schema/errors.ts";
 import { exitCodes } from "../schema/exit-codes.ts";
-import { drawCases, isRight, judgeInFolder, rightVerdicts } from "../test/support/verdicts/cases.ts";
+import { drawCases, type JudgedCase, judgeInFolder, type Quotas } from "../test/support/verdicts/cases.ts";
 import { describeTimeline } from "../test/support/verdicts/describe.ts";
+import { isWrong, statesFalseChange } from "../test/support/verdicts/grading.ts";
 import { type Law, laws, propertyOf } from "../test/support/verdicts/laws.ts";
 import { readScenarios, repeatCommand, writeScenarios } from "../test/support/verdicts/scenario-files.ts";
 import { drawScenario } from "../test/support/verdicts/scenarios.ts";
 import { timelineOf } from "../test/support/verdicts/timeline.ts";
-import { isOpinion, opinions, truthOf } from "../test/support/verdicts/truth.ts";
+import { classes, isOpinion, opinions, truthOf, truths } from "../test/support/verdicts/truth.ts";
 import { judgeCases } from "./benchmark-verdicts/judge-cases.ts";
 import { renderTables } from "./benchmark-verdicts/tables.ts";
 
 interface Options {
   readonly seed: number;
   readonly count: number;
+  readonly classes?: Quotas;
   readonly jobs: number;
   readonly results: string;
   readonly repeat?: string;
@@ -34,16 +36,24 @@ const wholeNumber =
     throw new InvalidArgumentError(`Use a whole number from ${min} to ${max}.`);
   };
 
+function parseQuotas(text: string): Quotas {
+  const quotas = text.split(",").map((entry) => {
+    const [name, count = ""] = entry.split("=");
+    if (!classes.some((one) => one === name))
+      throw new InvalidArgumentError(
+        `Write a list such as sound=100,unsafe=50. The classes are ${classes.join(", ")}.`,
+      );
+    return [name, wholeNumber(0, 20_000)(count)];
+  });
+  return Object.fromEntries(quotas);
+}
+
 export async function benchmarkVerdicts(args: readonly string[]): Promise<void> {
   const command = new Command("npm run benchmark -- verdicts")
     .description("Judges simulated networks whose truth is known, and prints how often the verdict is wrong.")
     .option("--seed <number>", "seed of the networks", wholeNumber(0, 999_999_999), 1)
-    .option(
-      "--count <number>",
-      "number of sound and of damaged networks, or of checks of a law",
-      wholeNumber(1, 20_000),
-      100,
-    )
+    .option("--count <number>", "number of networks in each class, or of checks of a law", wholeNumber(0, 20_000), 100)
+    .option("--classes <list>", "other numbers for some classes, such as sound=1000,unsafe=500", parseQuotas)
     .option("--jobs <number>", "number of threads", wholeNumber(1, 256), availableParallelism())
     .option("--results <folder>", "folder for the wrong cases and the repeated runs", "results/verdicts")
     .addOption(
@@ -84,9 +94,15 @@ function progressCounter(textOf: (steps: number, elapsedMs: number) => string): 
   };
 }
 
-async function measureErrorRates({ seed, count, jobs, results }: Options): Promise<void> {
-  console.error(`Drawing ${count} sound and ${count} damaged networks with seed ${seed}.`);
-  const { cases, drawn } = drawCases(seed, count);
+/** Returns true for a wrong verdict or caveat, and for a missing verdict where one is expected. */
+const needsReview = (judged: JudgedCase): boolean =>
+  isWrong(judged) ||
+  statesFalseChange(judged) ||
+  (judged.verdict === "invalid" && judged.truth !== "busy" && !isOpinion(judged.truth));
+
+async function measureErrorRates({ seed, count, classes: quotas, jobs, results }: Options): Promise<void> {
+  console.error(`Drawing networks with seed ${seed}.`);
+  const { cases, drawn } = drawCases(seed, { ...Object.fromEntries(classes.map((name) => [name, count])), ...quotas });
   const folder = join(results, `seed-${seed}-count-${count}`);
   await rm(folder, { recursive: true, force: true });
   await mkdir(folder, { recursive: true });
@@ -95,14 +111,14 @@ async function measureErrorRates({ seed, count, jobs, results }: Options): Promi
   );
   const judged = await judgeCases(cases, jobs, async (one) => {
     await appendFile(join(folder, "cases.jsonl"), `${JSON.stringify(one)}\n`);
-    if (!isRight(one)) await writeScenarios(join(folder, `${one.id}.json`), [one.scenario]);
+    if (needsReview(one)) await writeScenarios(join(folder, `${one.id}.json`), [one.scenario]);
     step();
   });
   const { user, system } = process.cpuUsage();
   console.log(`${renderTables(judged, drawn)}\n\nSeed ${seed}; ${formatMs((user + system) / 1000)} of CPU time.`);
   if (judged.length < cases.length)
     throw new Error(`the tables lack ${cases.length - judged.length} of the cases, which ended with the errors above.`);
-  const wrong = judged.find((one) => !isRight(one));
+  const wrong = judged.find(needsReview);
   if (wrong === undefined) return;
   console.log(`${folder} has a file for each case without the right verdict. To repeat one:`);
   console.log(repeatCommand(join(folder, `${wrong.id}.json`)));
@@ -115,13 +131,14 @@ async function repeat(source: string, results: string): Promise<void> {
     const timeline = timelineOf(scenario);
     const truth = truthOf(timeline);
     console.log(describeTimeline(timeline).join("\n"));
-    console.log(
-      `Right verdict: ${isOpinion(truth) ? `a matter of opinion. ${opinions[truth]}` : rightVerdicts[truth]}`,
-    );
+    console.log(`Class: ${truth}. ${{ ...truths, ...opinions }[truth]}`);
     await mkdir(results, { recursive: true });
     const folder = await mkdtemp(join(results, `${basename(source, ".json")}-`));
-    const { verdict, reasons, waitedMs } = await judgeInFolder(scenario, folder);
-    console.log([`Actual verdict: ${verdict}, ${formatMs(waitedMs)} after the load`, ...reasons].join("\n  "));
+    const { verdict, reasons, caveats, facts, waitedMs } = await judgeInFolder(scenario, folder);
+    console.log(
+      [`Actual verdict: ${verdict}, ${formatMs(waitedMs)} after the load`, ...reasons, ...caveats].join("\n  "),
+    );
+    console.log(`Facts: ${JSON.stringify(facts)}`);
     console.log(`Details: npx orrery report ${folder} --results ${dirname(results)}\n`);
   }
 }

@@ -4,10 +4,18 @@ import { formatCount } from "../../analysis/report/format.ts";
 import { markdownTable } from "../../analysis/report/markdown.ts";
 import type { Verdict } from "../../schema/results/summary.ts";
 import type { JudgedCase } from "../../test/support/verdicts/cases.ts";
-import { isWrong } from "../../test/support/verdicts/cases.ts";
 import { traitsOf } from "../../test/support/verdicts/describe.ts";
+import {
+  errorOf,
+  excuseOf,
+  excuses,
+  figures,
+  isSilentPass,
+  isWrong,
+  statesFalseChange,
+} from "../../test/support/verdicts/grading.ts";
 import { timelineOf } from "../../test/support/verdicts/timeline.ts";
-import { opinions, type Truth } from "../../test/support/verdicts/truth.ts";
+import { type CaseClass, classes, opinions, truths } from "../../test/support/verdicts/truth.ts";
 
 type Cases = readonly JudgedCase[];
 
@@ -22,9 +30,11 @@ export function confidenceBounds(count: number, total: number): { low: number; h
   return { low: 1 - upperBound(total - count), high: upperBound(count) };
 }
 
-function shareOf(cases: Cases, verdict: Verdict): string {
+const withVerdict = (wanted: Verdict) => (judged: JudgedCase) => judged.verdict === wanted;
+
+function shareOf(cases: Cases, counts: (judged: JudgedCase) => boolean): string {
   if (cases.length === 0) return "–";
-  const count = cases.filter((one) => one.verdict === verdict).length;
+  const count = cases.filter(counts).length;
   const { low, high } = confidenceBounds(count, cases.length);
   const percent = (share: number): string => (100 * share).toFixed(1);
   return `${formatCount(count)}: ${percent(count / cases.length)} % (${percent(low)}–${percent(high)})`;
@@ -33,7 +43,7 @@ function shareOf(cases: Cases, verdict: Verdict): string {
 const medianWait = (cases: Cases): string =>
   cases.length === 0 ? "–" : `${(median(cases.map(({ waitedMs }) => waitedMs)) / 1000).toFixed(0)} s`;
 
-const withTruth = (cases: Cases, wanted: Truth): Cases => cases.filter(({ truth }) => truth === wanted);
+const withTruth = (cases: Cases, wanted: CaseClass): Cases => cases.filter(({ truth }) => truth === wanted);
 
 /** Returns a table with one row for each group. A case can be in several groups. */
 function verdictTable(title: string, cases: Cases, groupsOf: (judged: JudgedCase) => readonly string[]): string {
@@ -44,13 +54,17 @@ function verdictTable(title: string, cases: Cases, groupsOf: (judged: JudgedCase
     return [
       group,
       formatCount(own.length),
-      shareOf(own, "pass"),
-      shareOf(own, "fail"),
-      shareOf(own, "invalid"),
+      shareOf(own, isSilentPass),
+      shareOf(own, (one) => one.verdict === "pass" && !isSilentPass(one)),
+      shareOf(own, withVerdict("fail")),
+      shareOf(own, withVerdict("invalid")),
       medianWait(own),
     ];
   });
-  return markdownTable([title, "runs:", "pass:", "fail:", "invalid:", "median wait:"], rows);
+  return markdownTable(
+    [title, "runs:", "plain pass:", "pass with a caveat:", "fail:", "invalid:", "median wait:"],
+    rows,
+  );
 }
 
 function errorTable(cases: Cases): string {
@@ -62,26 +76,43 @@ function errorTable(cases: Cases): string {
     : markdownTable(["wrong verdict", "network", "verdict", "reason"], rows);
 }
 
-/** @param drawn The truth of every scenario that was drawn, or the reason why it has none */
-export function renderTables(cases: Cases, drawn: readonly string[]): string {
-  const damaged = withTruth(cases, "damaged");
+function figureTable(cases: Cases): string {
+  const rows = Object.entries(figures).map(([name, figure]) => {
+    const errors = cases.flatMap((judged) => errorOf(figure, judged) ?? []);
+    const groups = [errors, errors.filter((error) => error < 0), errors.filter((error) => error > 0)];
+    return [name, ...groups.map(({ length }) => formatCount(length)), formatCount(figure.tolerance)];
+  });
+  return markdownTable(["figure", "compared:", "too low:", "too high:", "tolerance:"], rows);
+}
+
+/** @param drawn The class of every scenario that was drawn */
+export function renderTables(cases: Cases, drawn: readonly CaseClass[]): string {
+  const [sound, damaged] = [withTruth(cases, "sound"), withTruth(cases, "damaged")];
+  const effective = withTruth(cases, "unsafe").filter((judged) => excuseOf(judged) === undefined);
   const byDesign = ({ scenario }: JudgedCase) => traitsOf(scenario.design);
   const byDamage =
     (field: "pattern" | "subject") =>
     ({ scenario }: JudgedCase) => [timelineOf(scenario).damage?.[field] ?? "misses `recover`"];
-  const excluded = Object.entries(opinions).map(([name, text]) => [
+  const definitions = classes.map((name) => [
     name,
-    formatCount(drawn.filter((one) => one === name).length),
-    text,
+    `${((100 * drawn.filter((one) => one === name).length) / drawn.length).toFixed(1)} %`,
+    { ...truths, ...opinions }[name],
   ]);
   return [
-    "A sound network should pass, and a damaged one should fail. The ranges are 95 % confidence intervals, and the wait follows the load.",
-    verdictTable("network", cases, ({ truth }) => [truth]),
-    verdictTable("sound, by design", withTruth(cases, "sound"), byDesign),
+    "A sound network should pass, a busy one must not fail, and a damaged or unsafe one must not pass. The ranges are 95 % confidence intervals, and the wait follows the load.",
+    markdownTable(
+      ["class", `of ${formatCount(drawn.length)} draws:`, "definition"],
+      [...definitions, ...Object.entries(excuses).map(([name, text]) => [`…, ${name}`, "", text])],
+    ),
+    verdictTable("class", cases, (judged) => [[judged.truth, excuseOf(judged) ?? []].flat().join(", ")]),
+    `Sound networks that state a change that did not happen: ${shareOf(sound, statesFalseChange)}`,
+    verdictTable("sound, by design", sound, byDesign),
     verdictTable("damaged, by design", damaged, byDesign),
     verdictTable("damaged, by pattern", damaged, byDamage("pattern")),
     verdictTable("damaged, by subject", damaged, byDamage("subject")),
+    verdictTable("moderate, by subject", withTruth(cases, "moderate"), byDamage("subject")),
+    verdictTable("unsafe, by defect", effective, ({ scenario }) => [timelineOf(scenario).defect?.kind ?? ""]),
+    figureTable(cases),
     errorTable(cases),
-    markdownTable(["matter of opinion, not judged", `of ${formatCount(drawn.length)} drawn:`, "definition"], excluded),
   ].join("\n\n");
 }

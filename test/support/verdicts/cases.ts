@@ -6,15 +6,15 @@ import { analyseRun } from "../../../analysis/summary.ts";
 import type { Summary, Verdict } from "../../../schema/results/summary.ts";
 import { drawScenario, type Scenario } from "./scenarios.ts";
 import { simulate } from "./simulation/simulate.ts";
+import type { Facts } from "./simulation/world.ts";
 import { timelineOf } from "./timeline.ts";
-import { isOpinion, type Opinion, type Truth, truthOf } from "./truth.ts";
+import { type CaseClass, truthOf } from "./truth.ts";
 
-/** A scenario whose right verdict is beyond dispute. */
 export interface Case {
   /** The seed and the index of the scenario, such as `1-42`. */
   readonly id: string;
   readonly scenario: Scenario;
-  readonly truth: Truth;
+  readonly truth: CaseClass;
 }
 
 export interface Outcome {
@@ -23,26 +23,31 @@ export interface Outcome {
   readonly states: Readonly<Record<string, string>>;
   /** The reasons for a verdict other than pass, each preceded by the name of its property, metric or check. */
   readonly reasons: readonly string[];
+  readonly caveats: readonly string[];
+  readonly metrics: Summary["metrics"];
+  /** The smallest number of lost writes that the verdict claims to detect. */
+  readonly detectableWrites: number;
+  readonly facts: Facts;
   readonly waitedMs: number;
 }
 
 export type JudgedCase = Case & Outcome;
 
-export const rightVerdicts = { sound: "pass", damaged: "fail" } as const;
-export const isRight = ({ truth, verdict }: JudgedCase): boolean => verdict === rightVerdicts[truth];
-export const isWrong = (judged: JudgedCase): boolean => !isRight(judged) && judged.verdict !== "invalid";
+/** The number of cases to draw in each class. */
+export type Quotas = Partial<Record<CaseClass, number>>;
 
-/** Returns the first `count` sound and damaged cases of a seed, and the labels of all scenarios that were drawn for them. */
-export function drawCases(seed: number, count: number): { cases: Case[]; drawn: (Truth | Opinion)[] } {
+/** Returns the first cases of a seed in each class, and the classes of all scenarios that were drawn for them. */
+export function drawCases(seed: number, quotas: Quotas): { cases: Case[]; drawn: CaseClass[] } {
   const cases: Case[] = [];
-  const drawn: (Truth | Opinion)[] = [];
-  const missing = { sound: count, damaged: count };
-  for (let index = 0; cases.length < 2 * count; index += 1) {
+  const drawn: CaseClass[] = [];
+  const missing = { ...quotas };
+  for (let index = 0; Object.values(missing).some((count) => count > 0); index += 1) {
     const scenario = drawScenario(seed, index);
     const truth = truthOf(timelineOf(scenario));
     drawn.push(truth);
-    if (isOpinion(truth) || missing[truth] === 0) continue;
-    missing[truth] -= 1;
+    const count = missing[truth] ?? 0;
+    if (count === 0) continue;
+    missing[truth] = count - 1;
     cases.push({ id: `${seed}-${index}`, scenario, truth });
   }
   return { cases, drawn };
@@ -50,9 +55,12 @@ export function drawCases(seed: number, count: number): { cases: Case[]; drawn: 
 
 /** Simulates a scenario into a run folder, and judges that folder as `orrery run` does. */
 export async function judgeInFolder(scenario: Scenario, folder: string): Promise<Outcome> {
-  const waitedMs = await simulate(timelineOf(scenario), folder);
+  const simulated = await simulate(timelineOf(scenario), folder);
   const { recomputed } = await analyseRun(folder);
-  return { verdict: recomputed.verdict, states: statesOf(recomputed), reasons: reasonsOf(recomputed), waitedMs };
+  const { verdict, caveats = [], metrics, durability } = recomputed;
+  const detectableWrites = Math.round((durability?.shown_loss ?? 0) * (durability?.acknowledged ?? 0));
+  const states = statesOf(recomputed);
+  return { verdict, states, reasons: reasonsOf(recomputed), caveats, metrics, detectableWrites, ...simulated };
 }
 
 export async function judgeScenario(scenario: Scenario): Promise<Outcome> {

@@ -36,13 +36,14 @@ export function traitsOf(design: Design): string[] {
 
 /** Returns lines that describe what happens in a scenario. Times count from the start of the measure phase. */
 export function describeTimeline(timeline: Timeline): string[] {
-  const { design, experiment, outages, damage } = timeline;
+  const { design, experiment, conditions, outages, damage, defect } = timeline;
   const recoverMs = recoverLimitMs(timeline);
   const timeOf = (atMs: number): string => `${((atMs - measureFromMs) / 1000).toFixed(1)} s`;
   const lines = [
     `Design: ${Object.entries(design)
       .map(([name, value]) => `${name}=${value}`)
       .join(", ")}`,
+    `Conditions: ${JSON.stringify(conditions)}`,
     `Load: ${experiment.arrival}, for ${experiment.measureSeconds} s`,
     ...(recoverMs === null ? [] : [`Deadline for the recovery: ${formatMs(recoverMs)}`]),
     ...outages.map(
@@ -50,6 +51,10 @@ export function describeTimeline(timeline: Timeline): string[] {
         `At ${timeOf(fromMs)}: ${kind} of ${members.map(({ pod }) => pod).join(", ")}; back in service at ${timeOf(syncedAtMs)}`,
     ),
   ];
+  if (defect !== null) {
+    const { kind, member, fromMs, ...extent } = defect;
+    return [...lines, `Defect from ${timeOf(fromMs)}: ${kind} (${member.pod}), ${JSON.stringify(extent)}`];
+  }
   if (damage === null) return [...lines, "Damage: none"];
   const { subject, pattern, kept, periodMs, member, operation, fromMs } = damage;
   const ofOperation = subject === "operation" || subject === "endpoint" ? ` ${operation}` : "";

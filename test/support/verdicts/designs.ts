@@ -27,7 +27,7 @@ export interface ChainDesign extends CommonDesign {
   readonly epochBlocks: number;
   /** The time without blocks at the end of an epoch. Short epochs skip it, so that it takes at most a fifth of the time. */
   readonly pauseMs: number;
-  /** If true, pauses take up to two fifths of the time, provided that the run shows this rhythm undisturbed. */
+  /** If true, pauses take up to two fifths of the time, provided that no fault disturbs this rhythm. */
   readonly pausesOften: boolean;
   /** With `depth`, clients count the confirmations. With `trailing` and `epoch`, the members report a final height. */
   readonly finality: "immediate" | "depth" | "trailing" | "epoch";
@@ -61,6 +61,10 @@ export type Design = ChainDesign | StoreDesign;
 /** Draws a whole number whose logarithm is uniform, so that each order of magnitude is equally likely. */
 export const logUniform = (min: number, max: number): fc.Arbitrary<number> =>
   fc.nat(100).map((step) => Math.round(min * (max / min) ** (step / 100)));
+
+export const shares = fc.nat(99).map((percent) => percent / 100);
+export const permutationsOf = <Value>(values: readonly Value[]) =>
+  fc.shuffledSubarray([...values], { minLength: values.length });
 
 // A repeated value is more likely, and shrinking moves toward the first one.
 const common = {

@@ -3,6 +3,7 @@ import { type ChainDesign, namesSet, namesSigners, reportsFinal, type StoreDesig
 import {
   disturbedMs,
   finalityTimeMs,
+  hasDeletes,
   keys,
   longestGapMs,
   offeredPerSecond,
@@ -18,6 +19,7 @@ import {
   measureFromMs,
   type Outage,
   restarts,
+  startsFromSaved,
   type Timeline,
 } from "./timeline.ts";
 
@@ -26,10 +28,14 @@ export const images = { old: "node:1", upgraded: "node:2" };
 const duration = (ms: number): string => `${Math.ceil(ms)}ms`;
 const selectorOf = (members: readonly Member[]) => ({ ordinals: members.map(({ ordinal }) => ordinal) });
 
-export function experimentFileOf(timeline: Timeline): object {
-  const { seed, design, experiment, outages, loadToMs } = timeline;
+/** The experiment is derived from a timeline without damage, so it cannot depend on the right verdict. */
+export const experimentFileOf = (timeline: Timeline, savedFile: string): object =>
+  describeExperiment({ ...timeline, damage: null, defect: null }, savedFile);
+
+function describeExperiment(timeline: Timeline, savedFile: string): object {
+  const { seed, design, experiment, conditions, outages, loadToMs } = timeline;
   const recoverMs = recoverLimitMs(timeline);
-  const perSecond = offeredPerSecond(timeline);
+  const perSecond = offeredPerSecond(timeline) * (hasDeletes(timeline) ? 1.25 : 1);
   return {
     schema: "orrery/v1",
     name: "simulated",
@@ -40,11 +46,12 @@ export function experimentFileOf(timeline: Timeline): object {
       replicas: design.members,
       ports: { http: 8080 },
       volume: { path: "/data" },
+      ...(startsFromSaved(timeline) && { from: savedFile }),
       ...(design.whileSyncing === "unready" && { ready: { get: "/" } }),
-      ...(design.kind === "chain" ? describeChain(design, timeline) : describeStore(design)),
+      ...(design.kind === "chain" ? describeChain(design, timeline) : describeStore(design, timeline)),
     },
     workload: {
-      operations: { write: 1, read: 1 },
+      operations: hasDeletes(timeline) ? { write: 2, read: 2, delete: 1 } : { write: 1, read: 1 },
       arrival:
         experiment.arrival === "closed"
           ? { users, thinkTime: duration((1000 * users) / perSecond) }
@@ -54,14 +61,16 @@ export function experimentFileOf(timeline: Timeline): object {
       workers: experiment.workers,
       parameters: { keys, valueSize: "32B" },
     },
-    ...(isUpgraded(timeline) ? { actions: [describeUpgrade(outages)] } : { faults: outages.map(describeFault) }),
+    ...(isUpgraded(timeline)
+      ? { actions: [describeUpgrade(outages)] }
+      : { faults: outages.map((outage) => describeFault(outage, conditions.startsOnEvents)) }),
     ...(recoverMs !== null && { recover: duration(recoverMs) }),
     objectives: [...allowanceForOutages(timeline), ...(experiment.hasObjectives ? objectivesOf(timeline) : [])],
   };
 }
 
 function describeChain(design: ChainDesign, timeline: Timeline): object {
-  const { members } = timeline;
+  const { members, conditions } = timeline;
   const settleMs = finalityTimeMs(timeline, design);
   const namesValidators = design.names !== "none";
   const counted = design.finality === "depth" ? { depth: design.depth } : "head";
@@ -79,6 +88,7 @@ function describeChain(design: ChainDesign, timeline: Timeline): object {
         ...(namesSet(design) && { validators: "json.validators" }),
       },
       final: reportsFinal(design) ? { get: "/status", height: "json.final" } : counted,
+      ...(conditions.hasState && { state: { get: "/state/{height}", value: "json.root" } }),
       // The manual asks for `settle` if transactions need more than a minute to become final.
       ...(settleMs > 60_000 && { settle: duration(settleMs) }),
       ...(namesValidators && design.reportsIdentity && { validator: { get: "/status", id: "json.id" } }),
@@ -90,17 +100,21 @@ function describeChain(design: ChainDesign, timeline: Timeline): object {
   };
 }
 
-const describeStore = ({ reportsLeader, reads }: StoreDesign): object => ({
+const describeStore = ({ reportsLeader, reads }: StoreDesign, timeline: Timeline): object => ({
   ...(reportsLeader && { role: { get: "/status", id: "json.id", leader: "json.leader" } }),
   operations: {
     write: { put: "/{key}", body: "{value}", writes: true },
+    ...(hasDeletes(timeline) && { delete: { delete: "/{key}", deletes: true } }),
     read: { get: "/{key}", reads: "body", ...(reads === "stale" && { mayBeStale: true }) },
   },
 });
 
-const describeFault = ({ kind, members, fromMs, forMs }: Outage): object => ({
+const describeFault = ({ kind, members, fromMs, forMs }: Outage, startsOnEvent: boolean): object => ({
   kind,
-  at: duration(fromMs - measureFromMs),
+  at:
+    startsOnEvent && kind !== "partition"
+      ? { log: "flushing", by: duration(Math.max(1, fromMs - measureFromMs)) }
+      : duration(fromMs - measureFromMs),
   ...(forMs > 0 && { for: duration(forMs) }),
   ...(kind === "partition" ? { links: { between: [selectorOf(members), "others"] } } : { target: selectorOf(members) }),
 });
@@ -118,15 +132,12 @@ function allowanceForOutages(timeline: Timeline): object[] {
 
 /** Returns objectives that the design meets with a margin. */
 function objectivesOf(timeline: Timeline): object[] {
-  const { design, outages, damage } = timeline;
+  const { design, outages } = timeline;
   if (design.kind === "store") return [{ metric: "lost_writes", max: 0 }];
   const mayLose = design.acknowledges === "from mempool" && design.crashEmptiesMempool && outages.some(restarts);
   const gapMs = disturbedMs(timeline) + recoveryTimeMs(timeline) + 2 * longestGapMs(timeline) + 5_000;
-  // This objective would declare shorter halts to be normal, so an owner who regards them as damage does not write it.
-  const hasHalts =
-    damage !== null && ["progress", "finality"].includes(damage.subject) && damage.pattern !== "permanent";
   return [
-    ...(hasHalts ? [] : [{ metric: "finality_gap", max: duration(gapMs) }]),
+    { metric: "finality_gap", max: duration(gapMs) },
     ...(mayLose ? [] : [{ metric: "lost_transactions", max: 0 }]),
   ];
 }

@@ -2,7 +2,7 @@
 import fc from "fast-check";
 import { judgeScenario, type Outcome } from "./cases.ts";
 import { addedDepth } from "./pace.ts";
-import { damages, faults, numberings, type Scenario, scenarios } from "./scenarios.ts";
+import { scenarios as allScenarios, damages, faults, numberings, type Scenario } from "./scenarios.ts";
 import { timelineOf } from "./timeline.ts";
 import { isOpinion, truthOf } from "./truth.ts";
 
@@ -13,6 +13,11 @@ export interface Law {
   readonly scenarios: fc.Arbitrary<readonly Scenario[]>;
   holdsFor(outcomes: readonly Outcome[]): boolean;
 }
+
+/** The laws concern recovery on a machine with enough CPU. */
+const scenarios = allScenarios.map(
+  (scenario): Scenario => ({ ...scenario, defect: null, conditions: { ...scenario.conditions, shortage: null } }),
+);
 
 const recoveryProperties = ["recovery", "catch-up", "participation", "service", "readiness", "leadership", "freshness"];
 const severities = { pass: 0, invalid: 1, fail: 2 };

@@ -8,7 +8,7 @@ import {
   reportsFinal,
   showsVotes,
 } from "./designs.ts";
-import { type Damage, isUpgraded, restarts, type Timeline, weightOf } from "./timeline.ts";
+import { type Damage, isUpgraded, type Member, restarts, type Timeline, weightOf } from "./timeline.ts";
 
 /** The number of keys of each worker, which are the accounts of a chain, and the number of users of a closed load. */
 export const keys = 4;
@@ -16,10 +16,14 @@ export const users = 6;
 /** An experiment does not wait longer than this for a recovery. */
 const longestRecoverMs = 300_000;
 
+/** Returns the rate of writes and reads together. */
 export const offeredPerSecond = ({ design, experiment }: Timeline): number =>
   experiment.perSecond * (design.kind === "store" ? 3 : 1);
 
-/** Returns the mean time between two writes, which is also that between two reads. */
+export const hasDeletes = ({ design, conditions }: Timeline): boolean =>
+  design.kind === "store" && conditions.hasDeletes;
+
+/** Returns the mean time between two writes, which is also that between two reads. Deletes come in addition. */
 function operationIntervalMs(timeline: Timeline): number {
   const { design, experiment } = timeline;
   const waitsForBlocks =
@@ -33,6 +37,13 @@ function progressIntervalMs(timeline: Timeline): number {
   if (design.kind === "store") return operationIntervalMs(timeline);
   return design.blockMs + (design.blocks === "always" ? 0 : operationIntervalMs(timeline));
 }
+
+export const servesOnlyFinal = ({ members }: Timeline, design: ChainDesign, member: Member): boolean =>
+  design.hasFinalOnlyMember && reportsFinal(design) && member === members.at(-1);
+
+/** Returns the number of blocks by which the head of a member rises at once. */
+const stepOf = (timeline: Timeline, design: ChainDesign, member: Member): number =>
+  servesOnlyFinal(timeline, design, member) ? blocksPerFinality(design) : 1;
 
 /** Returns the mean time between two events that show a subject to work. */
 export function eventIntervalMs(timeline: Timeline, { subject, member }: Damage): number {
@@ -48,7 +59,7 @@ export function eventIntervalMs(timeline: Timeline, { subject, member }: Damage)
     account: operationMs * keys * experiment.workers,
     operation: operationMs,
     endpoint: operationMs * members.length,
-    member: isChain ? progressMs : operationMs * members.length,
+    member: isChain ? progressMs * stepOf(timeline, design, member) : operationMs * members.length,
     votes: progressMs,
     proposals: turnMs,
     validator: isChain && showsVotes(design) ? progressMs : turnMs,
@@ -57,9 +68,9 @@ export function eventIntervalMs(timeline: Timeline, { subject, member }: Damage)
 }
 
 /** Returns the shortest time for which a chain works between two pauses. */
-export function workBetweenPausesMs({ outages, damage }: Timeline, design: ChainDesign): number {
+export function workBetweenPausesMs({ outages }: Timeline, design: ChainDesign): number {
   const { pausesOften, intervals, blocks, pauseMs, blockMs } = design;
-  const showsRhythm = intervals === "regular" && blocks === "always" && outages.length === 0 && damage === null;
+  const showsRhythm = intervals === "regular" && blocks === "always" && outages.length === 0;
   return pausesOften && showsRhythm ? 1.5 * (pauseMs + blockMs) : 4 * pauseMs;
 }
 

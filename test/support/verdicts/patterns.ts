@@ -7,7 +7,7 @@ export interface Interruption {
 }
 
 /** Returns irregular but evenly spread numbers in [0, 1), so that a short run has the share that was drawn. */
-const spread = (index: number): number => ((index * (Math.sqrt(5) - 1)) / 2) % 1;
+export const spread = (index: number): number => ((index * (Math.sqrt(5) - 1)) / 2) % 1;
 
 /** Returns true if the damage makes its subject fall behind at a steady rate. */
 export const isGrowingLag = ({ pattern, subject }: Damage): boolean =>

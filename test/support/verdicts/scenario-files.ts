@@ -14,7 +14,7 @@ const fieldsOf = (scenario: unknown): string =>
     .join();
 
 /** The fields of chains and of stores, with and without damage. A file of an older generator may lack some. */
-const currentFields = new Set(fc.sample(scenarios, { seed: 1, numRuns: 200 }).map(fieldsOf));
+const currentFields = new Set(fc.sample(scenarios, { seed: 1, numRuns: 400 }).map(fieldsOf));
 
 const fileSchema = z
   .array(z.custom<Scenario>((value) => currentFields.has(fieldsOf(value)), "its fields are not those of scenarios.ts"))

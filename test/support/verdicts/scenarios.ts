@@ -1,10 +1,12 @@
 /**
- * A scenario is a sound design, an experiment, and damage or none. The three are drawn independently, so they refer to
- * members by index and to times by share. timeline.ts resolves both.
+ * A scenario is a sound design, an experiment, their conditions, and damage or none. They are drawn independently, so
+ * they refer to members by index and to times by share. timeline.ts resolves both.
  */
 import fc from "fast-check";
 import { seededRandom } from "../../../workloads/core/random.ts";
-import { type Design, designs, logUniform, maxMembers } from "./designs.ts";
+import { type Conditions, conditions } from "./conditions.ts";
+import { type DrawnDefect, defects } from "./defects.ts";
+import { type Design, designs, logUniform, maxMembers, permutationsOf, shares } from "./designs.ts";
 
 export interface DrawnFault {
   readonly kind: "kill" | "pause" | "partition";
@@ -81,12 +83,11 @@ export interface Scenario {
   readonly seed: number;
   readonly design: Design;
   readonly experiment: DrawnExperiment;
+  readonly conditions: Conditions;
   readonly damage: DrawnDamage | null;
+  /** A defect replaces the damage. */
+  readonly defect: DrawnDefect | null;
 }
-
-const shares = fc.nat(99).map((percent) => percent / 100);
-const permutationsOf = <Value>(values: readonly Value[]) =>
-  fc.shuffledSubarray([...values], { minLength: values.length });
 
 export const numberings = permutationsOf([...Array(maxMembers).keys()]);
 
@@ -144,6 +145,8 @@ const parts = {
   design: designs,
   experiment: experiments,
   damage: fc.option(damages, { freq: 5 }),
+  conditions,
+  defect: fc.oneof({ weight: 4, arbitrary: fc.constant(null) }, defects),
 };
 
 export const scenarios: fc.Arbitrary<Scenario> = fc.record(parts);
@@ -158,5 +161,7 @@ export function drawScenario(seed: number, index: number): Scenario {
     design: draw(parts.design),
     experiment: draw(parts.experiment),
     damage: draw(parts.damage),
+    conditions: draw(parts.conditions),
+    defect: draw(parts.defect),
   };
 }

@@ -1,4 +1,5 @@
 /** Resolves the shares and indexes of a scenario to times and members. Times are milliseconds on the virtual clock. */
+import type { DefectKind, DrawnDefect } from "./defects.ts";
 import { type Design, reportsFinal, showsProposals, showsVotes } from "./designs.ts";
 import type { DrawnDamage, DrawnFault, Scenario, Subject } from "./scenarios.ts";
 
@@ -38,16 +39,23 @@ export interface Damage extends Pick<DrawnDamage, "operation" | "pattern" | "kep
   readonly fromMs: number;
 }
 
-export interface Timeline extends Omit<Scenario, "damage"> {
+export interface Defect extends Omit<DrawnDefect, "kinds" | "victim" | "onset" | "start" | "crashAfterMs"> {
+  readonly kind: DefectKind;
+  readonly member: Member;
+  readonly fromMs: number;
+}
+
+export interface Timeline extends Omit<Scenario, "damage" | "defect"> {
   /** The members from the nearest to the farthest. The first one is the initial leader or the fixed proposer. */
   readonly members: readonly Member[];
   readonly loadToMs: number;
   /** The outages in the order in which they end. */
   readonly outages: readonly Outage[];
   readonly damage: Damage | null;
+  readonly defect: Defect | null;
 }
 
-type Network = Omit<Timeline, "outages" | "damage">;
+type Network = Omit<Timeline, "outages" | "damage" | "defect">;
 
 export const restarts = ({ kind }: Pick<Outage, "kind">): boolean => kind === "kill" || kind === "upgrade";
 export const isUpgraded = ({ outages }: Timeline): boolean => outages[0]?.kind === "upgrade";
@@ -55,7 +63,7 @@ const memberAt = (members: readonly Member[], index: number) => members[index % 
 export const weightOf = (members: readonly Member[]): number => members.reduce((sum, { weight }) => sum + weight, 0);
 
 export function timelineOf(scenario: Scenario): Timeline {
-  const { design, experiment, damage } = scenario;
+  const { design, experiment, damage, defect } = scenario;
   const isWeighted = design.kind === "chain" && design.proposers === "weighted";
   const members = experiment.ordinals
     .filter((ordinal) => ordinal < design.members)
@@ -69,8 +77,13 @@ export function timelineOf(scenario: Scenario): Timeline {
   const outages =
     experiment.upgradeStart === null ? placeFaults(network) : placeUpgrade(network, experiment.upgradeStart);
   outages.sort((one, other) => one.runsAtMs - other.runsAtMs);
-  return { ...network, outages, damage: damage && placeDamage(network, outages, damage) };
+  return defect === null
+    ? { ...network, outages, defect, damage: damage && placeDamage(network, outages, damage) }
+    : { ...network, outages, defect: placeDefect(network, outages, defect), damage: null };
 }
+
+export const startsFromSaved = ({ design, conditions }: Network): boolean =>
+  conditions.startsFromSaved && !(design.kind === "chain" && design.prunes);
 
 /** Returns the time from the release of a stopped member until its pod is ready. */
 const startupMs = ({ whileSyncing, syncMs }: Design): number => podStartMs + (whileSyncing === "unready" ? syncMs : 0);
@@ -158,4 +171,24 @@ function placeDamage({ design, members, loadToMs }: Network, outages: readonly O
     kept: pattern === "permanent" ? 0 : drawn.kept,
     periodMs,
   };
+}
+
+function canHave(network: Network, kind: DefectKind): boolean {
+  const { design, conditions } = network;
+  if (kind === "crash") return true;
+  if (kind === "lost saved data") return startsFromSaved(network);
+  if (kind === "lost deletes") return design.kind === "store" && conditions.hasDeletes;
+  if (kind === "lost inserts" || kind === "lost updates") return design.kind === "store";
+  return design.kind === "chain" && (kind !== "wrong state" || conditions.hasState);
+}
+
+function placeDefect(network: Network, outages: readonly Outage[], drawn: DrawnDefect): Defect {
+  const { kinds, victim, onset, start, crashAfterMs, ...extent } = drawn;
+  const kind = kinds.find((one) => canHave(network, one)) ?? "crash";
+  const candidates = kind === "crash" ? outages.filter(restarts) : outages;
+  const cause = onset === "with the last fault" ? candidates.at(-1) : undefined;
+  const spontaneousMs = measureFromMs + Math.floor(start * (network.loadToMs - measureFromMs));
+  const causedMs = kind === "crash" ? cause && cause.runsAtMs + crashAfterMs : cause?.fromMs;
+  const member = memberAt(cause?.members ?? network.members, victim);
+  return { ...extent, kind, member, fromMs: causedMs ?? spontaneousMs };
 }

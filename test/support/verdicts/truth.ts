@@ -12,7 +12,7 @@ import {
 import { hitsSingleEvents, interruptionMs, isGrowingLag } from "./patterns.ts";
 import { type Damage, hasPeers, loadFromMs, type Timeline } from "./timeline.ts";
 
-/** The cases in which users may disagree about the right verdict. They are counted, but not judged. */
+/** The cases in which users may disagree about the right verdict. Their verdicts are published, but none is wrong. */
 export const opinions = {
   moderate:
     "The subject keeps between half and nine tenths of its former share, except for a fifth or more of an operation that had succeeded 100 times and never failed.",
@@ -23,11 +23,22 @@ export const opinions = {
   late: "Less than 10 s, ten events or one period of undisturbed load follow the onset. Permanent damage needs three events, for votes in regular blocks without the 10 s, and nothing if it precedes the load or outlasts a fault.",
   slow: "The network may need longer than `recover`, but not twice as long, or a member syncs for over 10 s without `recover`.",
   unseen: "By design, a working validator neither proposes nor has its votes in any block.",
+  obscured: "The machine is short of CPU, and the network is not sound.",
 } as const;
 export type Opinion = keyof typeof opinions;
 
-export type Truth = "sound" | "damaged";
-export const isOpinion = (label: Truth | Opinion): label is Opinion => label in opinions;
+/** The cases whose right verdict is beyond dispute. */
+export const truths = {
+  sound: "The network has no damage, or keeps over nine tenths of a routine duty without a noticeable interruption.",
+  busy: "The network is sound, and the machine is short of CPU for a part of the run.",
+  damaged: "A subject stops for good, keeps less than half of its work, or falls behind without bound.",
+  unsafe: "The network loses or contradicts data, or a member panics.",
+} as const;
+export type Truth = keyof typeof truths;
+
+export type CaseClass = Truth | Opinion;
+export const classes = Object.keys({ ...truths, ...opinions }) as CaseClass[];
+export const isOpinion = (label: CaseClass): label is Opinion => label in opinions;
 
 const keptShare = { damagedBelow: 0.5, soundAbove: 0.9 };
 const noticeable = { ms: 5_000, intervals: 5, pauses: 2 };
@@ -35,7 +46,14 @@ const enoughLoad = { ms: 10_000, events: 10, eventsIfPermanent: 3 };
 const provenOperation = { events: 100, damagedUpTo: 0.8 };
 const usualSyncMs = 10_000;
 
-export function truthOf(timeline: Timeline): Truth | Opinion {
+export function truthOf(timeline: Timeline): CaseClass {
+  if (timeline.defect !== null) return "unsafe";
+  const truth = truthOfRecovery(timeline);
+  if (timeline.conditions.shortage === null) return truth;
+  return truth === "sound" ? "busy" : "obscured";
+}
+
+function truthOfRecovery(timeline: Timeline): CaseClass {
   // Damage counts only in a network that would be sound without it, so that nothing else explains a failure.
   const undamaged = truthWithoutDamage(timeline);
   if (timeline.damage === null) return undamaged;
@@ -47,7 +65,7 @@ export function truthOf(timeline: Timeline): Truth | Opinion {
   return severity === "sound" && delayedMs > (recoverLimitMs(timeline) ?? delayedMs) ? "slow" : severity;
 }
 
-function truthWithoutDamage(timeline: Timeline): Truth | Opinion {
+function truthWithoutDamage(timeline: Timeline): CaseClass {
   const { design, outages } = timeline;
   const recoverMs = recoverLimitMs(timeline);
   if (design.kind === "chain" && namesSigners(design) && design.closesAtQuorum && !showsProposals(design))
@@ -60,7 +78,7 @@ function truthWithoutDamage(timeline: Timeline): Truth | Opinion {
   return haltMs > 2 * Math.max(recoverMs + timeoutMs(timeline), longestGapMs(timeline)) ? "damaged" : "slow";
 }
 
-function severityOf(timeline: Timeline, damage: Damage): Truth | Opinion {
+function severityOf(timeline: Timeline, damage: Damage): CaseClass {
   const { design, loadToMs } = timeline;
   const { subject, pattern, kept } = damage;
   if (pattern === "permanent") return "damaged";

@@ -2,7 +2,7 @@ import { globSync } from "node:fs";
 import { basename } from "node:path";
 import { assert, expect, test } from "vitest";
 import { sliceOf } from "../../../support/slice.ts";
-import { judgeScenario, rightVerdicts } from "../../../support/verdicts/cases.ts";
+import { judgeScenario } from "../../../support/verdicts/cases.ts";
 import { laws, obeys } from "../../../support/verdicts/laws.ts";
 import { readScenarios } from "../../../support/verdicts/scenario-files.ts";
 import { timelineOf } from "../../../support/verdicts/timeline.ts";
@@ -17,6 +17,6 @@ test.each(sliceOf(globSync("test/fixtures/verdicts/*.json").sort(), 4))("%s is j
     const truth = truthOf(timelineOf(scenario));
     assert(!isOpinion(truth), "the scenario has become a matter of opinion");
     const { verdict, reasons } = await judgeScenario(scenario);
-    expect(verdict, reasons.join("\n")).toBe(rightVerdicts[truth]);
+    expect(verdict, reasons.join("\n")).toBe(truth === "sound" ? "pass" : "fail");
   }
 });

@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { isExhaustive, testSeed } from "../../../support/level.ts";
-import { type Case, drawCases, isWrong, type JudgedCase, judgeScenario } from "../../../support/verdicts/cases.ts";
+import { type Case, drawCases, type JudgedCase, judgeScenario } from "../../../support/verdicts/cases.ts";
+import { isWrong } from "../../../support/verdicts/grading.ts";
 import { isGrowingLag } from "../../../support/verdicts/patterns.ts";
 import { repeatCommand } from "../../../support/verdicts/scenario-files.ts";
 import { timelineOf } from "../../../support/verdicts/timeline.ts";
@@ -13,7 +14,9 @@ function costOf({ scenario: { design, experiment } }: Case): number {
 }
 
 function kindOf({ scenario, truth }: Case): string {
-  const { design, damage } = timelineOf(scenario);
+  const { design, damage, defect } = timelineOf(scenario);
+  if (defect !== null) return `${design.kind} with ${defect.kind}`;
+  if (truth === "busy") return `sound ${design.kind} on a busy machine`;
   if (truth === "sound")
     return design.kind === "chain"
       ? `sound chain, ${design.finality} finality, blocks ${design.blocks}`
@@ -32,13 +35,16 @@ async function judgeAll(cases: readonly Case[]): Promise<JudgedCase[]> {
 const errorsIn = (judged: readonly JudgedCase[]): string[] => judged.filter(isWrong).map(({ id }) => repeatCommand(id));
 
 function lineOf(judged: JudgedCase): string {
-  const { id, verdict, states, waitedMs } = judged;
+  const { id, verdict, states, caveats, waitedMs } = judged;
   const others = Object.entries(states).flatMap(([name, state]) => (state === "held" ? [] : `; ${name} ${state}`));
-  return `${id} ${kindOf(judged)}: ${verdict} after ${Math.round(waitedMs / 1000)} s${others.join("")}\n`;
+  const stated = verdict === "pass" ? caveats.map((text) => `; but ${text}`) : [];
+  return `${id} ${kindOf(judged)}: ${verdict} after ${Math.round(waitedMs / 1000)} s${[...others, ...stated].join("")}\n`;
 }
 
 test("the cheapest case of each kind gets its recorded verdict, property states and simulated wait", async () => {
-  const cheapestFirst = drawCases(1, 1_000).cases.sort((one, other) => costOf(one) - costOf(other));
+  const cheapestFirst = drawCases(1, { sound: 1_000, damaged: 1_000, unsafe: 500, busy: 100 }).cases.sort(
+    (one, other) => costOf(one) - costOf(other),
+  );
   const byKind = Map.groupBy(cheapestFirst, kindOf);
   const judged = await judgeAll([...byKind.keys()].sort().flatMap((kind) => byKind.get(kind)?.[0] ?? []));
   expect(errorsIn(judged)).toEqual([]);
@@ -47,8 +53,8 @@ test("the cheapest case of each kind gets its recorded verdict, property states 
 
 if (isExhaustive)
   describe(`with seed ${testSeed}`, () => {
-    test("none of 200 damaged networks passes, at most 2 of 200 sound ones fail, and at most 5 % get no verdict", async () => {
-      const judged = await judgeAll(drawCases(testSeed, 200).cases);
+    test("none of 200 damaged and 200 unsafe networks passes wrongly, at most 2 of 200 sound ones fail, and at most 5 % get no verdict", async () => {
+      const judged = await judgeAll(drawCases(testSeed, { sound: 200, damaged: 200, unsafe: 200 }).cases);
       expect(errorsIn(judged.filter(({ truth }) => truth !== "sound"))).toEqual([]);
       // At the published rate of 1 in 2,000, one seed in 10 gives a false alarm, and one in 6,500 gives more than two.
       const falseAlarms = errorsIn(judged.filter(({ truth }) => truth === "sound"));

@@ -1,9 +1,16 @@
 import type { Endpoint } from "../../../../schema/run/spec.ts";
-import { type Block, type BlockReader, NoBlockError } from "../../../../workloads/core/connector.ts";
-import { type ChainDesign, namesSet, namesSigners, reportsFinal } from "../designs.ts";
-import { timeoutMs } from "../pace.ts";
-import type { Member } from "../timeline.ts";
-import { Consensus, type TransactionSource } from "./consensus.ts";
+import {
+  type Block,
+  type BlockReader,
+  NoBlockError,
+  UnreadableResponseError,
+} from "../../../../workloads/core/connector.ts";
+import { blocksUntilFinal, type ChainDesign, namesSet, namesSigners, reportsFinal } from "../designs.ts";
+import { servesOnlyFinal, timeoutMs } from "../pace.ts";
+import { type Member, measureFromMs } from "../timeline.ts";
+import { Branches } from "./branches.ts";
+import { type ChainBlock, Consensus, type TransactionSource } from "./consensus.ts";
+import { hasLostSaved } from "./saved-network.ts";
 import { query } from "./transport.ts";
 import type { Program, Response, World } from "./world.ts";
 
@@ -25,6 +32,8 @@ class Mempools implements TransactionSource {
   readonly #world: World;
   readonly #design: ChainDesign;
   readonly #pending = new Set<PendingTransaction>();
+  /** The transactions that the next block contains for the second time. */
+  #repeated: string[] = [];
 
   constructor(world: World, design: ChainDesign) {
     this.#world = world;
@@ -37,8 +46,11 @@ class Mempools implements TransactionSource {
     const { promise, resolve } = Promise.withResolvers<Response>();
     const acknowledge = () => resolve({ status: 200 });
     const isDropped = world.fails("inclusion", atMs) || (account === damagedAccount && world.fails("account", atMs));
-    if (!isDropped) this.#pending.add({ id, member, atMs, onIncluded: acknowledge });
-    if (this.#design.acknowledges === "from mempool") acknowledge();
+    const isLost = world.isHitBy("lost transactions");
+    if (!isDropped && !isLost) this.#pending.add({ id, member, atMs, onIncluded: acknowledge });
+    if (isLost) world.noteDefect();
+    if (isLost || (isDropped && this.#design.acknowledges === "from mempool")) this.#countLoss(atMs);
+    if (isLost || this.#design.acknowledges === "from mempool") acknowledge();
     else world.at(atMs + timeoutMs(world.timeline) + 1_000, () => resolve({ status: 504 }));
     return promise;
   }
@@ -53,45 +65,89 @@ class Mempools implements TransactionSource {
       this.#pending.delete(transaction);
       transaction.onIncluded();
     }
-    return taken.map(({ id }) => id);
+    const repeated = this.#repeated;
+    if (repeated.length > 0) this.#world.noteDefect();
+    const ids = taken.map(({ id }) => id);
+    this.#repeated = ids.filter(() => this.#world.isHitBy("repeated transactions"));
+    return [...repeated, ...ids];
+  }
+
+  #countLoss(sentAtMs: number): void {
+    if (sentAtMs < this.#world.timeline.loadToMs) this.#world.facts.lostTransactions += 1;
   }
 
   *#available(): Generator<PendingTransaction> {
     for (const transaction of this.#pending) {
       const { member, atMs } = transaction;
-      if (this.#design.crashEmptiesMempool && this.#world.hasCrashedSince(member, atMs))
+      if (this.#design.crashEmptiesMempool && this.#world.hasCrashedSince(member, atMs)) {
         this.#pending.delete(transaction);
-      else if (this.#world.takesPart(member)) yield transaction;
+        if (this.#design.acknowledges === "from mempool") this.#countLoss(atMs);
+      } else if (this.#world.takesPart(member)) yield transaction;
     }
   }
 }
 
 export function startChain(world: World, design: ChainDesign): Program {
   const mempools = new Mempools(world, design);
-  const reader = blockReaderOf(world, design, new Consensus(world, design, mempools));
+  const consensus = new Consensus(world, design, mempools);
+  const reader = blockReaderOf(world, design, consensus);
   return {
-    write: (member, account, id) => mempools.submit(member, account, id),
+    finish: () => {
+      world.facts.longestGapMs = longestGapOf(world, design, consensus);
+    },
+    write: (member, account, id) => mempools.submit(member, account, String(id)),
     read: () => ({ status: 200 }),
     queries: { blocks: () => reader, role: async ({ pod, ordinal }) => ({ pod, ordinal, role: "member" }) },
   };
+}
+
+function longestGapOf({ timeline }: World, design: ChainDesign, { blocks }: Consensus): number {
+  const timesMs = blocks
+    .filter(({ final }, index) => !reportsFinal(design) || final > (blocks[index - 1]?.final ?? 0))
+    .flatMap(({ atMs }) => (atMs > measureFromMs ? atMs : []));
+  const gapsMs = [measureFromMs, ...timesMs].map((fromMs, index) =>
+    fromMs < timeline.loadToMs ? (timesMs[index] ?? timeline.loadToMs) - fromMs : 0,
+  );
+  return gapsMs.reduce((longest, gapMs) => Math.max(longest, gapMs));
 }
 
 const validatorOf = ({ ordinal }: Member): string => `validator-${ordinal}`;
 
 function blockReaderOf(world: World, design: ChainDesign, consensus: Consensus): BlockReader {
   const reach = (endpoint: Endpoint) => query(world, endpoint, queryTimeoutMs);
-  const { members, damage } = world.timeline;
-  // The truth about a damaged member assumes that each of its blocks can be observed.
-  const servesOnlyFinal = (member: Member) =>
-    design.hasFinalOnlyMember && reportsFinal(design) && member === members.at(-1) && member !== damage?.member;
-  const latestOf = (member: Member): number => consensus.heightAt(world.seenUntilMs(member));
-  const finalOf = (member: Member): number => consensus.blocks[latestOf(member) - 1]?.final ?? 0;
-  const headOf = (member: Member): number => (servesOnlyFinal(member) ? finalOf(member) : latestOf(member));
+  const { timeline } = world;
+  const { conditions, defect } = timeline;
+  const branches = new Branches(world, design, consensus);
+  const finalAt = (head: number): number =>
+    reportsFinal(design) ? (consensus.blocks[head - 1]?.final ?? 0) : head - blocksUntilFinal(design);
+  const heightsOf = (member: Member) => {
+    const { applied, head, maxFinal } = branches.heightsOf(member, consensus.heightAt(world.seenUntilMs(member)));
+    if (branches.hasBrokenFinality(member, finalAt)) world.noteDefect();
+    const final = Math.min(maxFinal, finalAt(head));
+    return { applied, final, head: servesOnlyFinal(timeline, design, member) ? final : head };
+  };
   const namesValidators = design.names !== "none";
-  const blockOf = (member: Member, height: number): Block => {
+  const requireBlock = (member: Member, height: number): ChainBlock => {
     const block = consensus.blocks[height - 1];
-    const isPruned = design.prunes && height < finalOf(member) - keptBlocks;
-    if (block === undefined || height > headOf(member) || isPruned) throw new NoBlockError("status 404");
+    const { applied, head, final } = heightsOf(member);
+    if (height > applied && height <= head && conditions.reorgs.meanwhile === "requests fail")
+      throw new UnreadableResponseError("status 500");
+    const isPruned = design.prunes && height < final - keptBlocks;
+    const isGone = isPruned || hasLostSaved(timeline, member, height, world.nowMs);
+    if (block === undefined || height > Math.min(applied, head) || isGone) throw new NoBlockError("status 404");
+    return block;
+  };
+  const stateOf = (member: Member, height: number): string => {
+    const { atMs } = requireBlock(member, height);
+    const isWrong = defect?.kind === "wrong state" && member === defect.member && atMs >= defect.fromMs;
+    return `${isWrong ? "wrong " : ""}state of ${branches.hashOf(member, height)}`;
+  };
+  if (defect?.kind === "wrong state")
+    world.at(timeline.loadToMs, () => {
+      if (finalAt(consensus.blocks.length) > consensus.heightAt(defect.fromMs)) world.noteDefect();
+    });
+  const blockOf = (member: Member, height: number): Block => {
+    const block = requireBlock(member, height);
     const validators = () => ({
       proposer: validatorOf(block.proposer),
       ...(namesSigners(design) && { signers: block.signers.map(validatorOf) }),
@@ -99,16 +155,17 @@ function blockReaderOf(world: World, design: ChainDesign, consensus: Consensus):
     });
     const { transactions } = block;
     return {
-      hash: `block-${height}`,
-      parent: `block-${height - 1}`,
+      hash: branches.hashOf(member, height),
+      parent: branches.hashOf(member, height - 1),
       transactions,
       ...(namesValidators && { validators }),
     };
   };
   return {
-    head: (endpoint) => reach(endpoint).then(headOf),
+    head: (endpoint) => reach(endpoint).then((member) => heightsOf(member).head),
     block: async (endpoint, height) => blockOf(await reach(endpoint), height),
-    ...(reportsFinal(design) && { final: (endpoint) => reach(endpoint).then(finalOf) }),
+    ...(reportsFinal(design) && { final: (endpoint) => reach(endpoint).then((member) => heightsOf(member).final) }),
+    ...(conditions.hasState && { state: async (endpoint, height) => stateOf(await reach(endpoint), height) }),
     ...(namesValidators && design.reportsIdentity && { validator: (endpoint) => reach(endpoint).then(validatorOf) }),
   };
 }

@@ -1,5 +1,6 @@
 /** The evidence that the conductor would have of a simulated run's faults and pods at a given time. */
 import type { NetworkEvidence } from "../../../../schema/links/links.ts";
+import type { LogLine } from "../../../../schema/logs/log-format.ts";
 import { isReadyPod, type PodRecord } from "../../../../schema/network/member-pods.ts";
 import { type ConductorResult, conductorResultVersion } from "../../../../schema/results/run-files.ts";
 import type { Progress, RunStatus } from "../../../../schema/run/conductor-api.ts";
@@ -7,7 +8,15 @@ import type { FaultEvidence, PlannedFault, RunSpec } from "../../../../schema/ru
 import { linkFaultEvidence, measuredNetwork } from "../../results/link-results.ts";
 import { images } from "../experiment-file.ts";
 import { type Interruption, interruptionsUntil } from "../patterns.ts";
-import { loadFromMs, type Member, measureFromMs, type Outage, restarts } from "../timeline.ts";
+import {
+  type Defect,
+  loadFromMs,
+  type Member,
+  measureFromMs,
+  type Outage,
+  restarts,
+  type Timeline,
+} from "../timeline.ts";
 import { joinedAtMs, type World } from "./world.ts";
 
 /** The time from the crash of a pod until its replacement exists. */
@@ -15,14 +24,40 @@ const replacementMs = 500;
 /** The time after which a paused container has failed enough readiness probes. */
 const probeFailureMs = 6_000;
 
+/** An exit of a member's program. Its container restarts at once, so the simulation has no outage for it. */
+interface Exit {
+  readonly member: Member;
+  readonly atMs: number;
+  readonly text: string;
+}
+
+function exitsOf(timeline: Timeline): Exit[] {
+  const { outages, conditions, defect } = timeline;
+  const unresolved = outages
+    .filter((outage) => conditions.exitsUntilResolved && outage.kind === "kill")
+    .flatMap(({ members, runsAtMs }) =>
+      members.map((member) => ({ member, atMs: runsAtMs - 1_000, text: `panic: lookup ${member.pod}: no such host` })),
+    );
+  if (defect?.kind !== "crash" || !canCrash(timeline, defect)) return unresolved;
+  return [...unresolved, { member: defect.member, atMs: defect.fromMs, text: "panic: index out of range [-1]" }];
+}
+
+/** A program that is stopped cannot crash. */
+export const canCrash = ({ outages }: Timeline, { member, fromMs }: Defect): boolean =>
+  outages.every(
+    (one) => one.kind === "partition" || !one.members.includes(member) || fromMs < one.fromMs || fromMs > one.runsAtMs,
+  );
+
 export class Conductor {
   readonly #world: World;
   readonly #spec: RunSpec;
+  readonly #exits: readonly Exit[];
   readonly #workers = new Map<number, RunStatus["workers"][number]>();
 
   constructor(world: World, spec: RunSpec) {
     this.#world = world;
     this.#spec = spec;
+    this.#exits = exitsOf(world.timeline);
   }
 
   async progress(index: number, progress: Progress): Promise<boolean> {
@@ -61,8 +96,14 @@ export class Conductor {
       })),
       faults,
       members: { pods },
+      logs: {},
       ...(spec.linkAgents && { network: this.#measuredLinks(faults, pods) }),
     };
+  }
+
+  /** The last lines of the programs that exited. */
+  get logLines(): LogLine[] {
+    return this.#exits.map(({ member: { pod }, atMs, text }) => ({ atMs: atMs - 50, pod, container: "node", text }));
   }
 
   /** The agents apply a link fault to a replacement pod before it serves. */
@@ -96,8 +137,8 @@ export class Conductor {
 
   #memberFault(planned: PlannedFault): FaultEvidence {
     const { index, kind, forMs } = planned;
-    const plannedAtMs = measureFromMs + planned.atMs;
     const outages = this.#world.timeline.outages.filter((_, position) => kind === "upgrade" || position === index);
+    const plannedAtMs = Math.min(...outages.map(({ fromMs }) => fromMs));
     const begun = outages.filter(({ fromMs }) => this.#observed(fromMs) !== null);
     return {
       index,
@@ -195,7 +236,9 @@ export class Conductor {
       readyAtMs,
       goneAtMs,
       goneBecause: null,
-      ends: [],
+      ends: this.#exits
+        .filter((exit) => exit.member === member && exit.atMs >= seenAtMs && exit.atMs < (goneAtMs ?? nowMs))
+        .map(({ atMs }) => ({ container: "node", atMs, exitCode: 2, reason: "Error" })),
     };
   }
 }

@@ -59,7 +59,8 @@ export class Consensus {
     const backOffMs = doublesTimeouts ? nowMs - (this.#quorumLostAtMs ?? nowMs) : 0;
     const factor = intervals === "random" ? Math.min(longestRandomInterval, -Math.log(1 - this.#random.next())) : 1;
     const pauseMs = result === "block" ? this.#pauseAtEpoch(nowMs) : 0;
-    this.#world.at(nowMs + Math.max(factor * blockMs, backOffMs) + pauseMs, () => this.#runRound());
+    const nextMs = nowMs + Math.max(factor * blockMs, backOffMs) + pauseMs;
+    this.#world.at(this.#world.runnableAtMs(nextMs), () => this.#runRound());
   }
 
   #pauseAtEpoch(nowMs: number): number {

@@ -1,6 +1,7 @@
 import { roleTimeoutMs } from "../../../../workloads/custom/role.ts";
 import type { StoreDesign } from "../designs.ts";
-import type { Member } from "../timeline.ts";
+import { type Member, startsFromSaved } from "../timeline.ts";
+import { hasLostSaved, savedKeys, savedValueOf } from "./saved-network.ts";
 import { query } from "./transport.ts";
 import type { Program, Response, World } from "./world.ts";
 
@@ -9,11 +10,19 @@ const heartbeatMs = 100;
 const maxLagMs = 1_000;
 const unavailable = { status: 503 };
 
+interface Version {
+  readonly atMs: number;
+  /** Null for a delete. */
+  readonly value: string | null;
+  /** True if the defect removes this version, as soon as it has begun. */
+  readonly isLost: boolean;
+}
+
 /** A replicated key-value store whose leader needs a majority. */
 export class Store implements Program {
   readonly #world: World;
   readonly #design: StoreDesign;
-  readonly #versions = new Map<string, { readonly atMs: number; readonly value: string }[]>();
+  readonly #versions = new Map<string, Version[]>();
   #leader: Member | undefined;
 
   constructor(world: World, design: StoreDesign) {
@@ -34,12 +43,21 @@ export class Store implements Program {
       ),
   };
 
-  write(member: Member, key: string, value: string): Response {
+  write(member: Member, key: string, value: string | null): Response {
     const atMs = this.#world.nowMs;
     if (!this.#reachesLeader(member)) return unavailable;
     if (this.#design.followers === "redirect" && member !== this.#leader) return { status: 307 };
     if (this.#world.fails("progress", atMs)) return unavailable;
-    this.#versions.set(key, [...(this.#versions.get(key) ?? []), { atMs, value }]);
+    const versions = this.#versions.get(key) ?? [];
+    const exists = typeof versions.at(-1)?.value === "string";
+    const kind = value === null ? "lost deletes" : exists ? "lost updates" : "lost inserts";
+    const isLost = (exists || value !== null) && this.#world.isHitBy(kind);
+    if (isLost) {
+      this.#world.facts.lostWrites += 1;
+      this.#world.noteDefect();
+    }
+    versions.push({ atMs, value, isLost });
+    this.#versions.set(key, versions);
     return { status: 200 };
   }
 
@@ -47,8 +65,31 @@ export class Store implements Program {
     const isLinearizable = this.#design.reads === "linearizable";
     if (isLinearizable && !this.#isCurrent(member)) return unavailable;
     const untilMs = isLinearizable ? this.#world.nowMs : this.#world.seenUntilMs(member);
-    const version = this.#versions.get(key)?.findLast(({ atMs }) => atMs <= untilMs);
-    return version === undefined ? { status: 404 } : { status: 200, body: version.value };
+    const value = this.#savedValue(member, key) ?? this.#valueAt(member, key, untilMs);
+    return value === null ? { status: 404 } : { status: 200, body: value };
+  }
+
+  finish(): void {
+    const { facts, timeline, nowMs } = this.#world;
+    const victim = timeline.defect?.member;
+    facts.damagedKeys = [...this.#versions].filter(
+      ([key, versions]) => victim !== undefined && this.#valueAt(victim, key, nowMs) !== versions.at(-1)?.value,
+    ).length;
+  }
+
+  #valueAt(member: Member, key: string, untilMs: number): string | null {
+    const { defect } = this.#world.timeline;
+    const forgets =
+      defect !== null && this.#world.nowMs >= defect.fromMs && (defect.scope === "all" || member === defect.member);
+    return (
+      this.#versions.get(key)?.findLast(({ atMs, isLost }) => atMs <= untilMs && !(isLost && forgets))?.value ?? null
+    );
+  }
+
+  #savedValue(member: Member, key: string): string | undefined {
+    const { timeline, nowMs } = this.#world;
+    const index = startsFromSaved(timeline) ? savedKeys.indexOf(key) : -1;
+    return index < 0 || hasLostSaved(timeline, member, index + 1, nowMs) ? undefined : savedValueOf(key);
   }
 
   #reachesLeader(member: Member): boolean {
@@ -68,9 +109,7 @@ export class Store implements Program {
   #elect(leaderLostAtMs: number): void {
     const { nowMs } = this.#world;
     const { electionMs, doublesTimeouts } = this.#design;
-    const { damage } = this.#world.timeline;
-    // Only a follower can fall behind.
-    this.#leader = this.#majority().find((member) => damage?.subject !== "member" || member !== damage.member);
+    this.#leader = this.#majority()[0];
     if (this.#leader !== undefined) this.#lead(this.#leader);
     else
       this.#world.at(nowMs + (doublesTimeouts ? nowMs - leaderLostAtMs : electionMs), () =>

@@ -31,17 +31,25 @@ export async function query(world: World, { ordinal }: Endpoint, limitMs: number
     await sleepUntil(world.clock, 1000 * Math.min(outage.runsAtMs, world.nowMs + limitMs));
     if (world.stoppedBy(member) !== undefined) throw new Error(`no answer within ${limitMs} ms`);
   }
+  const runnableAtMs = world.runnableAtMs(world.nowMs);
+  if (runnableAtMs > world.nowMs) {
+    await sleepUntil(world.clock, 1000 * Math.min(runnableAtMs, world.nowMs + limitMs));
+    if (world.nowMs < runnableAtMs - 1) throw new Error(`no answer within ${limitMs} ms`);
+  }
   if (world.isUnavailable(member)) throw new UnreadableResponseError("status 503");
   return member;
 }
 
-type Server = (member: Member, request: Dispatcher.DispatchOptions) => Response | Promise<Response>;
+/** Returns undefined if the member closes the connection instead of answering. */
+type Server = (member: Member, request: Dispatcher.DispatchOptions) => Response | Promise<Response> | undefined;
 
 function serverOf(world: World, program: Program): Server {
-  const { design, damage } = world.timeline;
+  const { design, conditions, damage } = world.timeline;
   const random = world.newRandom();
   return (member, { method, path, body }) => {
     if (world.isUnavailable(member)) return { status: 503 };
+    if (path === "/" && design.whileSyncing !== "unready")
+      return { answered: { status: 200 }, failed: { status: 500 }, closed: undefined }[conditions.otherPaths];
     if (path === "/" || path === "/status") return { status: 200 };
     const operation = method === "GET" ? "read" : "write";
     const isDamaged = operation === damage?.operation;
@@ -50,7 +58,8 @@ function serverOf(world: World, program: Program): Server {
     if (random.next() < design.rejectedShare || (isDamaged && world.fails("operation", world.nowMs)))
       return { status: 422 };
     const key = path.slice(1);
-    return operation === "read" ? program.read(member, key) : program.write(member, key, String(body));
+    if (operation === "read") return program.read(member, key);
+    return program.write(member, key, method === "DELETE" ? null : String(body));
   };
 }
 
@@ -58,6 +67,7 @@ class SimulatedConnection implements Pick<Connection, "send" | "end"> {
   readonly #world: World;
   readonly #member: Member;
   readonly #serve: Server;
+  readonly #close: () => void;
   readonly #cancelCrash: (() => void) | undefined;
   #handler: Dispatcher.DispatchHandler | undefined;
 
@@ -66,20 +76,22 @@ class SimulatedConnection implements Pick<Connection, "send" | "end"> {
     this.#member = member;
     this.#serve = serve;
     const crash = world.outagesOf(member).find((outage) => restarts(outage) && outage.fromMs > world.nowMs);
-    const close = () => {
+    this.#close = () => {
       void this.end();
       onClose(this);
     };
-    this.#cancelCrash = crash && world.at(crash.fromMs, close);
+    this.#cancelCrash = crash && world.at(crash.fromMs, this.#close);
   }
 
   send(request: Dispatcher.DispatchOptions, handler: Dispatcher.DispatchHandler): void {
     const world = this.#world;
     this.#handler = handler;
-    world.at((world.stoppedBy(this.#member)?.runsAtMs ?? world.nowMs) + latencyMs, async () => {
+    world.at(world.runnableAtMs(world.stoppedBy(this.#member)?.runsAtMs ?? world.nowMs) + latencyMs, async () => {
       if (this.#handler !== handler) return;
-      const { status, body = "" } = await this.#serve(this.#member, request);
+      const response = await this.#serve(this.#member, request);
       if (this.#handler !== handler) return;
+      if (response === undefined) return this.#close();
+      const { status, body = "" } = response;
       this.#handler = undefined;
       handler.onResponseStart?.(controller, status, {});
       handler.onResponseData?.(controller, Buffer.from(body));

@@ -1,9 +1,10 @@
 import { type Random, seededRandom } from "../../../../workloads/core/random.ts";
 import type { DriverWorker } from "../../../../workloads/core/recorder.ts";
 import { VirtualClock } from "../../virtual-clock.ts";
-import { failsEvent, workedUntilMs } from "../patterns.ts";
+import type { DefectKind } from "../defects.ts";
+import { failsEvent, interruptionsUntil, spread, workedUntilMs } from "../patterns.ts";
 import type { Subject } from "../scenarios.ts";
-import { loadFromMs, type Member, type Outage, restarts, type Timeline } from "../timeline.ts";
+import { loadFromMs, type Member, measureFromMs, type Outage, restarts, type Timeline } from "../timeline.ts";
 
 /** The time at which the workers join the run. */
 export const joinedAtMs = loadFromMs - 1_500;
@@ -15,17 +16,47 @@ export interface Response {
 
 /** The program that the members of a simulated network run. */
 export interface Program {
-  write(member: Member, key: string, value: string): Response | Promise<Response>;
+  /** A value of null deletes the key. */
+  write(member: Member, key: string, value: string | null): Response | Promise<Response>;
   read(member: Member, key: string): Response;
   readonly queries: DriverWorker["system"];
+  /** Adds the facts that are known only at the end of the run. */
+  finish(): void;
+}
+
+/** What really happened in a simulation, for comparison with the figures of the verdict. */
+export interface Facts {
+  /** True if the defect took effect before the end of the measured load. */
+  hasDefect: boolean;
+  /** True if the damage cost an event or some time outside the faults, before the run ended. */
+  hasDamage: boolean;
+  /** The acknowledged writes that a store forgot, and the keys that lack their last acknowledged write as a result. */
+  lostWrites: number;
+  damagedKeys: number;
+  /** The acknowledged transactions of the measured load and its warm-up that were dropped. */
+  lostTransactions: number;
+  /** The largest number of blocks that a member had reported and then replaced at once, after the warm-up. */
+  reorgDepth: number;
+  /** The longest time between two final blocks that began in the measure phase. */
+  longestGapMs: number;
 }
 
 /** The clock of a simulation, and the effect of its faults and its damage on each member. */
 export class World {
   readonly clock = new VirtualClock(1000 * joinedAtMs);
   readonly timeline: Timeline;
+  readonly facts: Facts = {
+    hasDefect: false,
+    hasDamage: false,
+    lostWrites: 0,
+    damagedKeys: 0,
+    lostTransactions: 0,
+    reorgDepth: 0,
+    longestGapMs: 0,
+  };
   readonly #outages: ReadonlyMap<Member, readonly Outage[]>;
   readonly #eventCounts = new Map<Subject, number>();
+  #defectEvents = 0;
   #randomStreams = 0;
 
   constructor(timeline: Timeline) {
@@ -95,6 +126,35 @@ export class World {
     return seenMs - member.delayMs;
   }
 
+  /** Returns true if the node has no CPU left at a time. */
+  isShortOfCpu(atMs: number): boolean {
+    const { conditions, loadToMs } = this.timeline;
+    if (conditions.shortage === null) return false;
+    const { start, forMs } = conditions.shortage;
+    const sinceMs = atMs - measureFromMs - start * (loadToMs - measureFromMs);
+    return sinceMs >= 0 && sinceMs < (forMs ?? Number.POSITIVE_INFINITY);
+  }
+
+  /** Returns the first time from `atMs` on at which the members get CPU time. */
+  runnableAtMs(atMs: number): number {
+    const { periodMs = 1, stalledShare = 0 } = this.timeline.conditions.shortage ?? {};
+    return atMs + (this.isShortOfCpu(atMs) ? Math.max(0, stalledShare * periodMs - (atMs % periodMs)) : 0);
+  }
+
+  /** Records that the defect has taken effect. */
+  noteDefect(): void {
+    this.facts.hasDefect ||= this.nowMs <= this.timeline.loadToMs;
+  }
+
+  /** Counts a write or a transaction of now, and returns true if a defect of this kind hits it, now or by a rollback. */
+  isHitBy(kind: DefectKind): boolean {
+    const { defect } = this.timeline;
+    if (defect?.kind !== kind) return false;
+    const sinceMs = this.nowMs - defect.fromMs;
+    if (defect.pattern === "rollback") return sinceMs < 0 && -sinceMs <= defect.windowMs;
+    return sinceMs >= 0 && spread(this.#defectEvents++) < defect.share;
+  }
+
   /** Returns the time up to which a subject has done its work. */
   workedUntilMs(subject: Subject, atMs: number, member?: Member): number {
     const damage = this.#damageOf(subject, member);
@@ -107,7 +167,23 @@ export class World {
     if (damage === undefined || atMs < damage.fromMs) return false;
     const index = this.#eventCounts.get(subject) ?? 0;
     this.#eventCounts.set(subject, index + 1);
-    return failsEvent(damage, atMs, index);
+    const fails = failsEvent(damage, atMs, index);
+    if (fails) this.#noteDamage(atMs, atMs);
+    return fails;
+  }
+
+  /** Adds the facts about damage that hits no single events. */
+  finish(): void {
+    const { damage } = this.timeline;
+    if (damage === null || !["member", "finality", "container"].includes(damage.subject)) return;
+    for (const { fromMs, toMs } of interruptionsUntil(damage, this.nowMs))
+      this.#noteDamage(fromMs, Math.min(toMs, this.nowMs));
+  }
+
+  #noteDamage(fromMs: number, toMs: number): void {
+    const { outages } = this.timeline;
+    this.facts.hasDamage ||=
+      outages.every((outage) => fromMs < outage.fromMs) || outages.every(({ readyAtMs }) => toMs > readyAtMs);
   }
 
   #damageOf(subject: Subject, member: Member | undefined) {

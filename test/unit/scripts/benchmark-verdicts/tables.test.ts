@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { confidenceBounds, renderTables } from "../../../../scripts/benchmark-verdicts/tables.ts";
-import { drawCases, type JudgedCase } from "../../../support/verdicts/cases.ts";
+import { drawCases, type JudgedCase, type Quotas } from "../../../support/verdicts/cases.ts";
+import { isWrong } from "../../../support/verdicts/grading.ts";
 
 test.each([
   { count: 0, total: 2_000, low: 0, high: 1 - 0.025 ** (1 / 2_000) },
@@ -10,18 +11,39 @@ test.each([
   expect(confidenceBounds(count, total)).toEqual({ low: expect.closeTo(low, 4), high: expect.closeTo(high, 4) });
 });
 
-test("the tables count the verdicts by truth, the wrong verdicts and the matters of opinion", () => {
-  const judged = drawCases(1, 10).cases.map(
-    (one): JudgedCase => ({
-      ...one,
-      verdict: "fail",
-      states: {},
-      reasons: [],
-      waitedMs: one.truth === "sound" ? 3_000 : 60_000,
-    }),
-  );
-  const text = renderTables(judged, ["sound", "late", "late"]);
-  expect(text).toContain("| sound | 10 | 0: 0.0 % (0.0–30.8) | 10: 100.0 % (69.2–100.0) | 0: 0.0 % (0.0–30.8) | 3 s |");
+const facts = {
+  hasDefect: true,
+  hasDamage: false,
+  lostWrites: 0,
+  damagedKeys: 0,
+  lostTransactions: 0,
+  reorgDepth: 0,
+  longestGapMs: 0,
+};
+const judgedAs = (quotas: Quotas, outcome: Partial<JudgedCase>): JudgedCase[] =>
+  drawCases(1, quotas).cases.map((one) => ({
+    ...one,
+    ...{ verdict: "pass", states: {}, reasons: [], caveats: [], metrics: {}, detectableWrites: 0, waitedMs: 3_000 },
+    facts,
+    ...outcome,
+  }));
+
+test("the tables have the verdicts and the share of each class, and list the wrong verdicts", () => {
+  const judged = [...judgedAs({ sound: 10 }, { verdict: "fail" }), ...judgedAs({ late: 2 }, { caveats: ["slower"] })];
+  const text = renderTables(judged, ["sound", "late", "late", "late"]);
+  const zero = "0: 0.0 % (0.0–30.8)";
+  expect(text).toContain(`| sound | 10 | ${zero} | ${zero} | 10: 100.0 % (69.2–100.0) | ${zero} | 3 s |`);
+  expect(text).toContain("| late | 2 | 0: 0.0 % (0.0–84.2) | 2: 100.0 %");
+  expect(text).toContain("| late | 75.0 % |");
   expect(text).toContain(" | sound | fail | ");
-  expect(text).toContain("| late | 2 |");
+  expect(text).not.toContain(" | late | pass | ");
+});
+
+test.each([
+  [{}, true],
+  [{ facts: { ...facts, hasDefect: false } }, false],
+  [{ facts: { ...facts, lostWrites: 9 }, detectableWrites: 10 }, false],
+  [{ facts: { ...facts, lostWrites: 10 }, detectableWrites: 10 }, true],
+])("whether the pass of an unsafe network with %j is wrong: %s", (outcome, expected) => {
+  expect(judgedAs({ unsafe: 1 }, outcome).map(isWrong)).toEqual([expected]);
 });

@@ -1,19 +1,24 @@
 import { globSync, readFileSync } from "node:fs";
 import { assert, describe, expect, test } from "vitest";
 import { drawCases } from "../../../support/verdicts/cases.ts";
+import { defectKinds } from "../../../support/verdicts/defects.ts";
+import { experimentFileOf } from "../../../support/verdicts/experiment-file.ts";
 import { failsEvent, workedUntilMs } from "../../../support/verdicts/patterns.ts";
 import { type DrawnDamage, drawScenario, type Scenario, subjects } from "../../../support/verdicts/scenarios.ts";
 import { type Damage, timelineOf } from "../../../support/verdicts/timeline.ts";
 import { truthOf } from "../../../support/verdicts/truth.ts";
 
-const { cases } = drawCases(1, 300);
+const { cases } = drawCases(1, { sound: 300, damaged: 300, unsafe: 300 });
 
 /** A plain chain with 200 s of load, which begins to halt for 24 of every 30 s in the middle of it. */
 function stuttering(changes: Partial<DrawnDamage> = {}): Scenario {
-  const { design, experiment } = cases.find(({ scenario }) => scenario.design.kind === "chain")?.scenario ?? {};
-  assert(design?.kind === "chain" && experiment !== undefined);
+  const { design, experiment, conditions } =
+    cases.find(({ scenario }) => scenario.design.kind === "chain")?.scenario ?? {};
+  assert(design?.kind === "chain" && experiment !== undefined && conditions !== undefined);
   return {
     seed: 1,
+    conditions: { ...conditions, shortage: null },
+    defect: null,
     design: { ...design, blockMs: 500, intervals: "regular", blocks: "always", pauseMs: 0, closesAtQuorum: false },
     experiment: { ...experiment, measureSeconds: 200, faults: [], upgradeStart: null },
     damage: {
@@ -80,6 +85,17 @@ describe("the generator", () => {
     expect(new Set(damages.map(({ pattern }) => pattern))).toEqual(
       new Set(["permanent", "periodic", "share", "growing"]),
     );
+  });
+
+  test("has every kind of defect", () => {
+    const kinds = cases.flatMap(({ scenario }) => timelineOf(scenario).defect?.kind ?? []);
+    expect(new Set(kinds)).toEqual(new Set(defectKinds));
+  });
+
+  test("writes the same experiment with and without the damage", () => {
+    const fileOf = (scenario: Scenario) => experimentFileOf(timelineOf(scenario), "network.orrery");
+    for (const { scenario } of cases)
+      expect(fileOf(scenario)).toEqual(fileOf({ ...scenario, damage: null, defect: null }));
   });
 
   test("imports nothing from the checkers", () => {
