@@ -28,6 +28,7 @@ try {
     workers: 1,
     operations: { transfer: 1 },
     parameters: { keys: 1, valueSize: 32, reference },
+    arrival: { kind: "open", ratePerSecond: 10 },
     endpoints: chain.endpoints,
   } as unknown as RunSpec;
   const connector = await connect(spec, { worker: 0, credentials: chain.credentials });

@@ -26,20 +26,24 @@ interface KeyVersion {
    * The scheduled time of the fault that was close to the key's last write. Later writes must not overwrite that write.
    */
   readonly faultMs: number | undefined;
+  /** True if the key's last write belongs to the recovery phase. */
+  readonly followsLoad: boolean;
 }
 
 /**
  * Prevents the load from overwriting a write that a fault may have lost. Many bugs lose only the last one or two writes before a
  * crash, and a sample would miss them. Once the fault is due, such a key is retired: later operations use a new version of it,
- * such as `key-v1`, and the retired key is read back after the load.
+ * such as `key-v1`, and the retired key is read back after the load. The recovery phase retires the experiment's keys
+ * in the same way, so that it overwrites nothing that the measured load has left.
  */
 export class GuardedKeys {
   /** The scheduled times of the faults that can lose data, in milliseconds since the start of the load. */
   readonly #faultsMs: readonly number[];
+  readonly #loadMs: number;
   readonly #versions = new Map<string, KeyVersion>();
   /**
    * The number of keys that each fault may still retire. It limits the additional data to the size of the key sample,
-   * or twice that with crash points.
+   * or twice that with crash points. The recovery phase may retire half as many again.
    */
   readonly #budgets: Map<number, number>;
 
@@ -50,6 +54,16 @@ export class GuardedKeys {
     const budgets = timed.flatMap((fault) => budgetsOf(fault, budget)).sort(([, one], [, other]) => one - other);
     this.#budgets = new Map(budgets.map(([atMs, keys]) => [phases.warmupMs + atMs, keys]));
     this.#faultsMs = [...this.#budgets.keys()].sort((one, other) => one - other);
+    this.#loadMs = phases.warmupMs + phases.measureMs;
+    this.#budgets.set(this.#loadMs, Math.ceil(sampledKeysPerWorker(workers, parameters) / 2));
+  }
+
+  isNearFault(elapsedMs = Number.NaN): boolean {
+    return this.#faultNear(elapsedMs) !== undefined;
+  }
+
+  #faultNear(elapsedMs: number): number | undefined {
+    return this.#faultsMs.find((atMs) => elapsedMs >= atMs - guardBeforeMs && elapsedMs <= atMs + guardAfterMs);
   }
 
   /** Returns the current version of a key. */
@@ -60,13 +74,13 @@ export class GuardedKeys {
 
   /** Returns the key for a write or a delete. */
   forWrite(chosen: ChosenKey, { elapsedMs = Number.NaN }: Pick<OperationContext, "elapsedMs">): ChosenKey {
-    const faultMs = this.#faultsMs.find(
-      (atMs) => elapsedMs >= atMs - guardBeforeMs && elapsedMs <= atMs + guardAfterMs,
-    );
+    const faultMs = this.#faultNear(elapsedMs);
+    const followsLoad = elapsedMs > this.#loadMs && chosen.sampled === undefined;
     const known = this.#versions.get(chosen.key);
-    if (known === undefined && faultMs === undefined) return chosen;
-    const number = (known?.number ?? 0) + Number(this.#tryRetire(known?.faultMs, elapsedMs));
-    this.#versions.set(chosen.key, { number, faultMs });
+    if (known === undefined && faultMs === undefined && !followsLoad) return chosen;
+    const guardedAtMs = known?.faultMs ?? (followsLoad && !known?.followsLoad ? this.#loadMs : undefined);
+    const number = (known?.number ?? 0) + Number(this.#tryRetire(guardedAtMs, elapsedMs));
+    this.#versions.set(chosen.key, { number, faultMs, followsLoad });
     return {
       // New versions are more frequent near faults, so they are not a fair sample of all writes.
       ...(number > 0 && { sampled: false }),

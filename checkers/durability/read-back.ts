@@ -79,8 +79,8 @@ const isExpected = ({ possible }: ExpectedKey, value: Value): boolean =>
 
 /**
  * Reads written keys back and compares them with the expected values. Each key is read from every member, or from a
- * rotating sample of members in a large network. Keys that a member lacks are reread until all responding members have
- * them or time runs out. Keys that no member returns count as unread and do not affect the result. Keys that were not
+ * rotating sample of members in a large network. Keys that a member lacks or fails to return are reread until all
+ * responding members have them or time runs out. Keys that no member returns count as unread and do not affect the result. Keys that were not
  * reached in time are omitted.
  *
  * @returns the result, and the reasons why keys could not be read
@@ -105,7 +105,10 @@ export async function checkDurability(
     const until = round === 0 ? firstRoundShare : 1;
     await readKeys(open, reader, () => options.timePassed() < until);
     for (const member of options.unconfirmed ?? []) discardIfUnsupported(checks, member);
-    open = open.filter(({ expected, found }) => found.size === 0 || mismatches({ expected, found }).length > 0);
+    const responding = new Set(checks.flatMap(({ found }) => [...found.keys()]));
+    const lacksAnswer = ({ members, found }: KeyCheck) =>
+      found.size === 0 || members.some((member) => responding.has(member) && !found.has(member));
+    open = open.filter((check) => lacksAnswer(check) || mismatches(check).length > 0);
   }
   const problems = checks.flatMap(({ found, problem }) => (found.size === 0 && problem !== undefined ? [problem] : []));
   const read = checks.filter(({ found }) => found.size > 0);
@@ -141,7 +144,7 @@ function resultOf(
   read: readonly KeyCheck[],
   reader: KeyReader,
   run: string,
-): Omit<Durability, "acknowledged" | "acknowledgedDeletes" | "keysUnread"> {
+): Omit<Durability, "acknowledged" | "acknowledgedUpdates" | "acknowledgedDeletes" | "keysUnread"> {
   const sum = (pick: (check: KeyCheck) => number): number => read.reduce((total, check) => total + pick(check), 0);
   const wrong = read.filter((check) => mismatches(check).length > 0);
   const isLost = (check: KeyCheck): boolean => mismatches(check).length === check.found.size;
@@ -164,6 +167,7 @@ function resultOf(
     ...(overruledKeys > 0 && { overruled: overruledKeys }),
     sample: {
       writes: sum(({ expected }) => expected.shows.writes),
+      updates: sum(({ expected }) => expected.shows.updates ?? 0),
       deletes: sum(({ expected }) => expected.shows.deletes),
     },
     ...(members.length > 0 && {

@@ -9,7 +9,7 @@ import { systemOf } from "../../schema/systems/index.ts";
 interface SilentMembers {
   /** The members that returned fewer than half of the keys that were requested from them. */
   readonly silent: readonly number[];
-  /** The members that returned no keys, unlike during the load or unlike most others, with no fault to explain it. */
+  /** Those of them that did so unlike during the load or unlike most others, with no fault to explain it. */
   readonly unexplained: readonly number[];
 }
 
@@ -35,7 +35,7 @@ export function findSilentMembers(run: MeasuredRun, totals: NonNullable<Summary[
   const shouldAnswer = (ordinal: number): boolean =>
     (served.has(ordinal) && !mayBeDown(run, ordinal)) ||
     (mostHaveRead && !hasRead.has(ordinal) && !isKeptDown(run, ordinal));
-  const unexplained = silent.filter((ordinal) => !keysReturned.get(ordinal) && shouldAnswer(ordinal));
+  const unexplained = silent.filter(shouldAnswer);
   return { silent, unexplained };
 }
 
@@ -67,6 +67,8 @@ const isKeptDown = (run: MeasuredRun, ordinal: number): boolean =>
 
 /** Returns true if a fault that may have affected the member did not end well before the read-back. */
 function mayBeDown(run: MeasuredRun, ordinal: number): boolean {
+  // A recovery phase waits for the members that a fault has released.
+  if (run.workers.every(({ result }) => result.recovery !== undefined)) return isKeptDown(run, ordinal);
   const readBackAtMs = run.measureFromMs + run.spec.phases.measureMs + run.spec.phases.cooldownMs;
   return faultsOn(run, ordinal).some((fault) => (endOfFault(fault) ?? readBackAtMs) > readBackAtMs - memberRecoveryMs);
 }

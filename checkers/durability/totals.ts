@@ -17,7 +17,6 @@ export function durabilityOf(
   }
   const total = (pick: (result: (typeof results)[number]) => number): number =>
     results.reduce((sum, result) => sum + pick(result), 0);
-  const deletes = total((result) => result.acknowledgedDeletes ?? 0);
   const acknowledged = total((result) => result.acknowledged);
   const examples = results.flatMap((result) => result.examples);
   const samples = results.flatMap(({ membersPerKey }) => membersPerKey ?? []);
@@ -41,15 +40,29 @@ export function durabilityOf(
       ),
     }),
     ...(results.every(({ sample }) => sample !== undefined) && {
-      shown_loss: minDetectableLoss([
-        { acknowledged: acknowledged - deletes, readBack: total(({ sample }) => sample?.writes ?? 0) },
-        { acknowledged: deletes, readBack: total(({ sample }) => sample?.deletes ?? 0) },
-      ]),
+      shown_loss: minDetectableLoss(Object.values(samplesByKind(workers))),
     }),
     ...(samples.length > 0 && { members_per_key: Math.min(...samples) }),
     ...(examples.length > 0 && { examples }),
   };
 }
+
+/** Returns the number of acknowledged writes of each kind, and how many of them the sample has. */
+export function samplesByKind(workers: readonly Pick<WorkerData, "result">[]) {
+  const [inserts, updates, deletes] = [emptySample(), emptySample(), emptySample()];
+  for (const result of workers.flatMap((worker) => worker.result.durability ?? [])) {
+    const { acknowledged, acknowledgedUpdates = 0, acknowledgedDeletes = 0, sample } = result;
+    inserts.acknowledged += acknowledged - acknowledgedUpdates - acknowledgedDeletes;
+    inserts.readBack += (sample?.writes ?? 0) - (sample?.updates ?? 0);
+    updates.acknowledged += acknowledgedUpdates;
+    updates.readBack += sample?.updates ?? 0;
+    deletes.acknowledged += acknowledgedDeletes;
+    deletes.readBack += sample?.deletes ?? 0;
+  }
+  return { inserts, updates, deletes };
+}
+
+const emptySample = () => ({ acknowledged: 0, readBack: 0 });
 
 function sumByMember(
   all: readonly NonNullable<DurabilitySummary["members"]>[number][],

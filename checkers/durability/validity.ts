@@ -7,7 +7,7 @@ import { detectableLoss } from "../../schema/workload/key-sample.ts";
 import { countRevealingKeys } from "./revealing-keys.ts";
 import { findSilentMembers } from "./silent-members.ts";
 import { convergenceEvidenceText, detectableLossText, durabilityEvidenceText, membersText } from "./text.ts";
-import type { durabilityOf } from "./totals.ts";
+import { type durabilityOf, minDetectableLoss, samplesByKind } from "./totals.ts";
 
 export const fixes = {
   serve:
@@ -80,17 +80,20 @@ const hasObjective = ({ objectives }: MeasuredRun, name: string): boolean =>
 
 /**
  * Checks that the sample is large enough, which is required only if there is an objective. Without one, the evidence
- * just states the sample size.
+ * just states the sample size. Fewer updates than inserts can be sampled, and the requirement does not cover them.
  */
-function sampleSizeGaps(totals: Totals): EvidenceGap[] {
-  const { acknowledged, shown_loss: shown = 0 } = totals;
-  const hidesLosses = Math.round(shown * acknowledged) > Math.ceil(acknowledged * detectableLoss.share);
+function sampleSizeGaps({ workers }: MeasuredRun, totals: Totals): EvidenceGap[] {
+  const { acknowledged, shown_loss: shown } = totals;
+  const { inserts, updates, deletes } = samplesByKind(workers);
+  const required = minDetectableLoss([inserts, { ...updates, readBack: updates.acknowledged }, deletes]);
+  const hidesLosses =
+    shown !== undefined && Math.round(required * acknowledged) > Math.ceil(acknowledged * detectableLoss.share);
   return hidesLosses ? [{ text: `${detectableLossText(totals)}.`, fix: fixes.more }] : [];
 }
 
 function lossEvidence(run: MeasuredRun, totals: Totals): Evidence {
   const isRequired = hasObjective(run, "lost_writes");
-  const unknown = isRequired ? sampleSizeGaps(totals) : [];
+  const unknown = isRequired ? sampleSizeGaps(run, totals) : [];
   const revealing = countRevealingKeys(run, minRevealingKeys) ?? minRevealingKeys;
   const which = revealing === 0 ? "every key" : `all but ${plural(revealing, "key")}`;
   const overwritten = {
@@ -106,7 +109,7 @@ function lossEvidence(run: MeasuredRun, totals: Totals): Evidence {
 function convergenceEvidence(run: MeasuredRun, totals: Totals): Evidence {
   if (totals.missing === undefined) return { notChecked: "writes were not read back from each member" };
   const isRequired = hasObjective(run, "missing_writes");
-  const unknown = isRequired ? sampleSizeGaps(totals) : [];
+  const unknown = isRequired ? sampleSizeGaps(run, totals) : [];
   const { silent, unexplained } = findSilentMembers(run, totals);
   if (silent.length === 0 && (totals.members ?? []).filter(({ keys }) => keys > 0).length < 2)
     return { notChecked: "only one pod could be read" };
@@ -114,7 +117,7 @@ function convergenceEvidence(run: MeasuredRun, totals: Totals): Evidence {
   const text = `${membersText(silent, totals.members)} answered for few or no keys, so missing writes cannot be detected there.`;
   if (isRequired) return { unknown: [...unknown, { text, fix: fixes.serve }] };
   if (unexplained.length === 0) return { notChecked: text };
-  const stopped = `${membersText(unexplained, totals.members)} returned no key after the load, and may have stopped serving.`;
+  const stopped = `${membersText(unexplained, totals.members)} returned few or no keys after the load, and may have stopped serving.`;
   const fix = `${fixes.serve} If a member serves no reads by design, as a witness does, waive \`convergence\`.`;
   return { unknown: [{ text: stopped, fix }] };
 }

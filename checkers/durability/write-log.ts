@@ -58,9 +58,9 @@ export interface ExpectedKey {
   /**
    * The number of acknowledged writes and deletes whose loss this key would reveal, as part of an unbiased sample. Both
    * are zero if the key was overwritten, because the earlier writes left no trace and the last one is biased toward the
-   * end of the run.
+   * end of the run. `updates` counts those of the writes that replaced a value.
    */
-  readonly shows: { readonly writes: number; readonly deletes: number };
+  readonly shows: { readonly writes: number; readonly deletes: number; readonly updates?: number };
   /** True if an earlier run wrote the key. */
   readonly isEarlier?: true;
 }
@@ -74,19 +74,21 @@ interface WrittenKey extends WriteTraits {
   readonly acknowledged: number;
   /** True if a value was definitely written, so that a delete has something to remove. */
   readonly hadValue: boolean;
+  /** True if the last write replaced a value. */
+  readonly isUpdated: boolean;
 }
 
-const unwritten: WrittenKey = { writes: [], tried: 0, acknowledged: 0, hadValue: false };
+const unwritten: WrittenKey = { writes: [], tried: 0, acknowledged: 0, hadValue: false, isUpdated: false };
 
 /** The writes of one worker, by key. Superseded writes are discarded, so about one write per key is kept. */
 export class WriteLog {
   readonly #keys = new Map<string, WrittenKey>();
-  readonly #acknowledged = { writes: 0, deletes: 0 };
+  readonly #acknowledged = { inserts: 0, updates: 0, deletes: 0 };
 
-  /** The number of acknowledged writes, and how many of them were deletes. */
-  get acknowledged(): { readonly acknowledged: number; readonly acknowledgedDeletes: number } {
-    const { writes, deletes } = this.#acknowledged;
-    return { acknowledged: writes + deletes, acknowledgedDeletes: deletes };
+  /** The number of acknowledged writes, and how many of them were updates and deletes. */
+  get acknowledged(): Record<"acknowledged" | "acknowledgedUpdates" | "acknowledgedDeletes", number> {
+    const { inserts, updates, deletes } = this.#acknowledged;
+    return { acknowledged: inserts + updates + deletes, acknowledgedUpdates: updates, acknowledgedDeletes: deletes };
   }
 
   /** Records a completed operation if it was a write. */
@@ -101,7 +103,8 @@ export class WriteLog {
   add(key: string, write: Write, { sampled, cumulative, isNearFault }: WriteTraits = {}): void {
     const known = this.#keys.get(key) ?? unwritten;
     const counts = isAcknowledged(write);
-    if (counts) this.#acknowledged[write.value === null ? "deletes" : "writes"] += 1;
+    const isUpdated = known.writes.some((earlier) => earlier.value !== null && isAcknowledged(earlier));
+    if (counts) this.#acknowledged[write.value === null ? "deletes" : isUpdated ? "updates" : "inserts"] += 1;
     this.#keys.set(key, {
       ...(sampled !== undefined && { sampled }),
       ...(cumulative && { cumulative }),
@@ -110,6 +113,7 @@ export class WriteLog {
       tried: known.tried + 1,
       acknowledged: known.acknowledged + (counts ? 1 : 0),
       hadValue: known.hadValue || (counts && write.value !== null),
+      isUpdated,
     });
   }
 
@@ -146,10 +150,11 @@ export class WriteLog {
 }
 
 function detectableWritesOf(written: WrittenKey, possible: ReadonlySet<string | null>): ExpectedKey["shows"] {
-  const { sampled, cumulative, tried, acknowledged, hadValue } = written;
+  const { sampled, cumulative, tried, acknowledged, hadValue, isUpdated } = written;
   // With several possible values, a lost write could go undetected.
   if (possible.size > 1) return { writes: 0, deletes: 0 };
-  if (cumulative) return { writes: acknowledged, deletes: 0 };
+  if (cumulative) return { writes: acknowledged, deletes: 0, updates: acknowledged - 1 };
   if (possible.has(null)) return { writes: 0, deletes: sampled && hadValue ? 1 : 0 };
-  return { writes: (sampled ?? tried === 1) ? 1 : 0, deletes: 0 };
+  const writes = (sampled ?? tried === 1) ? 1 : 0;
+  return { writes, deletes: 0, ...(isUpdated && { updates: writes }) };
 }

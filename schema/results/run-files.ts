@@ -289,6 +289,8 @@ export const workerResultSchema = z.strictObject({
       acknowledged: z.int().min(0),
       /** Absent in older results, as are `sample` and all per-member fields. */
       acknowledgedDeletes: z.int().min(0).optional(),
+      /** The number of acknowledged writes that replaced a value of this run. Absent in older results. */
+      acknowledgedUpdates: z.int().min(0).optional(),
       /** Keys whose final value was read and compared. */
       keysChecked: z.int().min(0),
       /** The number of keys that could not be read back. They provide no evidence. */
@@ -302,10 +304,12 @@ export const workerResultSchema = z.strictObject({
       missing: z.int().min(0).optional(),
       earlier: earlierWritesSchema.optional(),
       /**
-       * The number of acknowledged writes and deletes whose loss would have been detected. All had the same chance of
-       * being sampled.
+       * The number of acknowledged writes and deletes whose loss would have been detected. All writes of one kind had the
+       * same chance of being sampled. `updates` is a part of `writes`, and is absent in older results.
        */
-      sample: z.strictObject({ writes: z.int().min(0), deletes: z.int().min(0) }).optional(),
+      sample: z
+        .strictObject({ writes: z.int().min(0), updates: z.int().min(0).optional(), deletes: z.int().min(0) })
+        .optional(),
       /**
        * For each queried member: the number of keys that it responded for, and the number whose last write it lacked.
        */

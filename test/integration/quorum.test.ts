@@ -36,6 +36,7 @@ async function start(options: Omit<ChainOptions, "geth">, operations: readonly s
     workers: 1,
     operations: Object.fromEntries(operations.map((name) => [name, 1])),
     parameters: { keys: 1, valueSize: 40 },
+    arrival: { kind: "open", ratePerSecond: 10 },
     endpoints: chain.endpoints,
   } as unknown as RunSpec;
   connector = await connect(spec, { worker: 0, credentials: chain.credentials });

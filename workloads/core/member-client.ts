@@ -15,8 +15,13 @@ const backoffResetMs = 1_000;
 export interface MemberClientOptions {
   /** The base URL to use instead of the member's main URL, for a secondary API. */
   readonly url?: string;
-  /** The health probe: a request, or the path of a GET. A serving member responds to it without a server error. */
-  readonly probe?: string | MemberRequest;
+  /**
+   * The health probe: a request, or the path of a GET. A serving member responds to it without a server error. The
+   * default is `GET /`, which a member may refuse in any way, except with the statuses for an unavailable server.
+   */
+  readonly probe?: string | MemberRequest | undefined;
+  /** A request that the member is known to serve. If the member refuses `GET /`, this request decides instead. */
+  readonly knownRequest?: MemberRequest | undefined;
   /**
    * The maximum number of connections in use at a time. Further requests are queued, and the wait counts toward their
    * latency.
@@ -32,6 +37,7 @@ export class MemberClient {
   readonly endpoint: Endpoint;
   readonly #connections: ConnectionPool;
   readonly #probe: MemberRequest;
+  readonly #options: MemberClientOptions;
   #problem: Attempt | undefined;
   #recoveredAtMs = Number.NEGATIVE_INFINITY;
   #pauseMs = 0;
@@ -42,10 +48,12 @@ export class MemberClient {
   #tookMs = 0;
   #closed = false;
 
-  constructor(endpoint: Endpoint, { url = endpoint.url, probe = "/", connections = 128 }: MemberClientOptions = {}) {
+  constructor(endpoint: Endpoint, options: MemberClientOptions = {}) {
+    const { url = endpoint.url, probe, connections = 128 } = options;
     this.endpoint = endpoint;
     this.#connections = new ConnectionPool(url, connections);
-    this.#probe = typeof probe === "string" ? { method: "GET", path: probe } : probe;
+    this.#probe = typeof probe === "object" ? probe : { method: "GET", path: probe ?? "/" };
+    this.#options = options;
   }
 
   /** The failure for which the member is being avoided. Undefined while it is healthy. */
@@ -127,14 +135,25 @@ export class MemberClient {
     this.#pauseMs = steady ? 0 : nextBackoffMs(this.#pauseMs);
     while (this.#problem !== undefined && !this.#closed) {
       await sleep(this.#pauseMs * (0.5 + Math.random() / 2)); // The jitter keeps workers from probing at the same time.
-      const probe = this.#createExchange(this.#probe);
-      this.#connections.sendOnNewConnection(probe);
-      const answer = (await probe.within(probeTimeoutMs)) ?? this.giveUp(probe);
-      this.#problem = answer.kind === "answer" && answer.status < 500 ? undefined : answer;
+      this.#problem = await this.#findProblem();
       this.#pauseMs = nextBackoffMs(this.#pauseMs);
     }
     this.#recoveredAtMs = performance.now();
   }
+
+  async #findProblem(request = this.#probe): Promise<Attempt | undefined> {
+    const probe = this.#createExchange(request);
+    this.#connections.sendOnNewConnection(probe);
+    const answer = (await probe.within(probeTimeoutMs)) ?? this.giveUp(probe);
+    if (answer.kind === "answer" && answer.status < 500) return undefined;
+    const { probe: named, knownRequest } = this.#options;
+    if (named !== undefined || request === knownRequest || !mayRefusePath(answer)) return answer;
+    return knownRequest && (await this.#findProblem(knownRequest));
+  }
 }
+
+/** A program may answer a path that it does not know with an internal error, or close the connection. */
+const mayRefusePath = (probed: Attempt): boolean =>
+  probed.kind === "answer" ? probed.status < 502 : probed.sent && probed.code !== "timeout";
 
 const nextBackoffMs = (pauseMs: number): number => Math.min(maxBackoffMs, Math.max(initialBackoffMs, 2 * pauseMs));

@@ -73,8 +73,8 @@ async function connectDescribed(
   const makeValue = createValueGenerator(worker, spec.run, parameters.valueSize);
   const { operations } = parameters;
   const deletes = Object.keys(spec.operations).some((name) => operations[name]?.deletes);
-  const written = new SampledKeys(spec, (place) => `${prefix}sampled-${place}`, deletes);
   const guarded = new GuardedKeys(spec);
+  const written = new SampledKeys(spec, (place) => `${prefix}sampled-${place}`, deletes, guarded);
   const keyFor = ({ writes, deletes }: Operation, context: OperationContext): ChosenKey => {
     const key = prefix + choose(context.random);
     if (!writes && !deletes) return { key: guarded.forRead(key) };
@@ -98,11 +98,15 @@ async function connectDescribed(
     }
     // Operations with the same destination and health probe share a pool.
     const probe = healthProbeOf(operation, client);
-    const id = `${destination} ${probe.method} ${probe.path}`;
+    const id = `${destination} ${probe?.method} ${probe?.path}`;
+    const read = Object.values(operations).find(
+      (one) => one.reads !== undefined && one.call === undefined && one.to === to && one.port === operation.port,
+    );
+    const probes = { probe, knownRequest: read && compileRequest(read)({ key: `${prefix}unwritten`, value: "" }) };
     const members =
       pools.get(id) ??
       new Members(
-        endpoints.map((endpoint) => new MemberClient(endpoint, { url: urlWithPort(endpoint, port), probe })),
+        endpoints.map((endpoint) => new MemberClient(endpoint, { url: urlWithPort(endpoint, port), ...probes })),
         first,
       );
     pools.set(id, members);
@@ -163,16 +167,20 @@ const isLinearizableRead = (operation: Operation | undefined): boolean =>
   operation?.reads !== undefined && operation.mayBeStale === undefined;
 
 /**
- * Returns the request that detects when a member serves an operation again. It prefers a request that the experiment
+ * Returns the request that detects when a member serves an operation again. It is a request that the experiment
  * describes for the operation's port. Linearizable reads ignore `ready`, so that they also reach unready members.
+ * Without such a request, the result is undefined.
  */
-function healthProbeOf(operation: Operation, { ports, ready, chain }: ReturnType<typeof clientOf>): MemberRequest {
+function healthProbeOf(
+  operation: Operation,
+  { ports, ready, chain }: ReturnType<typeof clientOf>,
+): MemberRequest | undefined {
   const hasSamePort = ({ port }: Pick<Operation, "port">) => portOf(ports, port) === portOf(ports, operation.port);
   const readiness = isLinearizableRead(operation) ? undefined : ready;
   if (readiness !== undefined && hasSamePort(readiness)) return { method: "GET", path: readiness.get };
   if (chain !== undefined && chain.head.call === undefined && hasSamePort(chain.head))
     return compileRequest(chain.head)({});
-  return { method: "GET", path: readiness?.get ?? "/" };
+  return undefined;
 }
 
 /** The result of sending an operation, over HTTP or through a user-defined connector. */

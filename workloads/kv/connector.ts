@@ -38,8 +38,8 @@ export async function connect(spec: RunSpec, { worker }: ConnectOptions): Promis
   const keyPrefix = `w${worker}-`;
   const keyOf = (context: OperationContext): string => keyPrefix + choose(context.random);
   const deletes = spec.operations.delete !== undefined;
-  const written = new SampledKeys(spec, (place) => `${keyPrefix}sampled-${place}`, deletes);
   const guarded = new GuardedKeys(spec);
+  const written = new SampledKeys(spec, (place) => `${keyPrefix}sampled-${place}`, deletes, guarded);
   const makeValue = createValueGenerator(worker, spec.run, parameters.valueSize);
 
   const connector: Connector = {

@@ -21,6 +21,8 @@ beforeEach(async () => {
     seed: 7,
     run: "storm",
     operations: { get: 1 },
+    arrival: { kind: "open", ratePerSecond: 10 },
+    phases: { warmupMs: 0, measureMs: 60_000 },
     faults: [],
     parameters: { keys: 100, valueSize: 16, distribution: "uniform" },
     endpoints: members.map(({ endpoint }) => endpoint),

@@ -52,6 +52,7 @@ function specOf(operations: readonly string[] = ["transfer"], workers = 1): RunS
     workers,
     operations: Object.fromEntries(operations.map((name) => [name, 1])),
     parameters: { keys: 4, valueSize: 24 },
+    arrival: { kind: "open", ratePerSecond: 10 },
     endpoints: chain.endpoints,
   } as unknown as RunSpec;
 }

@@ -9,7 +9,7 @@ const specOf = (faults: object[], valueSize = 64) =>
   ({
     workers: 1,
     faults,
-    phases: { warmupMs: 1_000 },
+    phases: { warmupMs: 1_000, measureMs: 19_000 },
     parameters: { valueSize },
     arrival: { kind: "open", ratePerSecond: 100 },
   }) as unknown as RunSpec;
@@ -20,8 +20,8 @@ const crash = { kind: "power", atMs: 4_000 };
  * loses the last write before `crashMs`. Returns true if the read-back detects the loss.
  */
 function isLossDetected(spec: RunSpec, crashMs: number, seed: number): boolean {
-  const sampled = new SampledKeys(spec, (index) => `sampled-${index}`);
   const guarded = new GuardedKeys(spec);
+  const sampled = new SampledKeys(spec, (index) => `sampled-${index}`, false, guarded);
   const log = new WriteLog();
   const store = new Map<string, string>();
   for (let elapsedMs = 0; elapsedMs < 20_000; elapsedMs += 10) {
@@ -59,4 +59,11 @@ test("limits how many new key versions are created around a fault, based on the 
   const keys = new GuardedKeys(specOf([crash], 2 ** 20));
   const names = Array.from({ length: 2_000 }, (_, ms) => keys.forWrite({ key: "key" }, { elapsedMs: 5_000 + ms }).key);
   expect(new Set(names).size).toBe(1 + 128);
+});
+
+test("the recovery phase writes to new versions of the experiment's keys, and still updates a sampled key in place", () => {
+  const keys = new GuardedKeys(specOf([]));
+  const written = [19_000, 21_000, 22_000].map((elapsedMs) => keys.forWrite({ key: "key" }, { elapsedMs }).key);
+  expect(written).toEqual(["key", "key-v1", "key-v1"]);
+  expect(keys.forWrite({ key: "sampled-1", sampled: true }, { elapsedMs: 23_000 }).key).toBe("sampled-1");
 });

@@ -63,7 +63,7 @@ test("the write log keeps only the digest of a long value in memory", () => {
     log.add(`key-${write % 300}`, acked(value, write, write + 0.5));
   }
   expect(usedMiB() - before).toBeLessThan(10); // The 300 values would occupy 75 MiB.
-  expect(log.acknowledged).toEqual({ acknowledged: 600, acknowledgedDeletes: 0 });
+  expect(log.acknowledged).toEqual({ acknowledged: 600, acknowledgedUpdates: 300, acknowledgedDeletes: 0 });
 });
 
 interface Step {
@@ -193,11 +193,12 @@ describe("checkDurability", () => {
     );
     expect(result).toEqual({
       acknowledged: 3,
+      acknowledgedUpdates: 1,
       acknowledgedDeletes: 0,
       keysChecked: 2,
       keysUnread: 0,
       lost: 1,
-      sample: { writes: 1, deletes: 0 },
+      sample: { writes: 1, updates: 0, deletes: 0 },
       examples: [{ key: "a", expected: ["2"], found: "1", members: [], lost: true }],
     });
   });
@@ -289,7 +290,7 @@ describe("the count of writes whose loss is detectable", () => {
     return [...log.expected()].map(({ shows }) => shows);
   };
 
-  test.each<[string, (log: WriteLog) => void, { writes: number; deletes: number }]>([
+  test.each<[string, (log: WriteLog) => void, { writes: number; deletes: number; updates?: number }]>([
     ["includes a key that is written once", (log) => log.add("k", acked("1", 0, 1)), { writes: 1, deletes: 0 }],
     [
       "excludes an overwritten key, because the loss of the first write cannot be detected",
@@ -297,7 +298,15 @@ describe("the count of writes whose loss is detectable", () => {
         log.add("k", acked("1", 0, 1));
         log.add("k", acked("2", 2, 3));
       },
-      { writes: 0, deletes: 0 },
+      { writes: 0, deletes: 0, updates: 0 },
+    ],
+    [
+      "includes a sampled update",
+      (log) => {
+        log.add("k", acked("1", 0, 1), { sampled: true });
+        log.add("k", acked("2", 2, 3), { sampled: true });
+      },
+      { writes: 1, deletes: 0, updates: 1 },
     ],
     [
       "includes every write of a key whose writes are cumulative",
@@ -305,7 +314,7 @@ describe("the count of writes whose loss is detectable", () => {
         log.add("k", acked("1", 0, 1), { cumulative: true });
         log.add("k", acked("2", 2, 3), { cumulative: true });
       },
-      { writes: 2, deletes: 0 },
+      { writes: 2, deletes: 0, updates: 1 },
     ],
     [
       "includes a sampled delete of an existing value",

@@ -6,12 +6,16 @@ import { createValueGenerator, isFromEarlierRun } from "../../../../workloads/co
 
 const spec = { workers: 1, arrival: { kind: "open", ratePerSecond: 100, process: "uniform" } } as const;
 
-/** Returns the keys that are chosen for a number of writes. With `deletes`, every third write is a delete. */
-function chooseKeys(writes: number, { seed = 1, valueSize = 64, deletes = false } = {}): ChosenKey[] {
+/**
+ * Returns the keys that are chosen for a number of writes. With `deletes`, every third write is a delete. With `repeats`,
+ * the experiment has only one key.
+ */
+function chooseKeys(writes: number, { seed = 1, valueSize = 64, deletes = false, repeats = false } = {}): ChosenKey[] {
   const keys = new SampledKeys({ ...spec, parameters: { valueSize } }, (index) => `sampled-${index}`, deletes);
   return Array.from({ length: writes }, (_, sequence) => {
     const context = { sequence, random: seededRandom(seed, sequence) };
-    return deletes && sequence % 3 === 2 ? keys.forDelete("usual", context) : keys.forWrite("usual", context);
+    const key = repeats ? "usual" : `usual-${sequence}`;
+    return deletes && sequence % 3 === 2 ? keys.forDelete(key, context) : keys.forWrite(key, context);
   });
 }
 
@@ -20,7 +24,7 @@ test("half of the writes use unique sampled keys, and the same seed selects the 
   const sampledKeys = keys.filter(({ sampled }) => sampled).map(({ key }) => key);
   expect(Math.abs(sampledKeys.length - 1_000)).toBeLessThan(120);
   expect(new Set(sampledKeys).size).toBe(sampledKeys.length);
-  expect(keys.filter(({ sampled }) => !sampled).every(({ key }) => key === "usual")).toBe(true);
+  expect(keys.filter(({ sampled }) => !sampled).every(({ key }) => key.startsWith("usual"))).toBe(true);
   expect(chooseKeys(2_000)).toEqual(keys);
   expect(chooseKeys(2_000, { seed: 2 })).not.toEqual(keys);
 });
@@ -37,6 +41,19 @@ test("the number of sampled keys is capped, and the sample is spread evenly over
       quarters[Math.floor(write / 1_000)] = (quarters[Math.floor(write / 1_000)] ?? 0) + 1;
   }
   for (const count of quarters) expect(Math.abs(count - 640)).toBeLessThan(5 * Math.sqrt(640));
+});
+
+test("a load that repeats its keys has sampled updates throughout, each of data that is at least one second old", () => {
+  const keys = chooseKeys(4_000, { repeats: true }).map((chosen, index) => ({ ...chosen, index }));
+  const byKey = Map.groupBy(
+    keys.filter(({ sampled }) => sampled),
+    ({ key }) => key,
+  );
+  const updates = [...byKey.values()].filter(({ length }) => length > 1).map((uses) => uses.map(({ index }) => index));
+  expect(updates.every((uses) => uses.length === 2)).toBe(true);
+  expect(Math.min(...updates.map(([first = 0, second = 0]) => second - first))).toBeGreaterThanOrEqual(100);
+  const byQuarter = Map.groupBy(updates, ([, second = 0]) => Math.floor(second / 1_000));
+  expect([...byQuarter.values()].map(({ length }) => length > 85)).toEqual([true, true, true, true]);
 });
 
 test("a sampled delete targets a key that was written at least one second earlier and is never written again", () => {

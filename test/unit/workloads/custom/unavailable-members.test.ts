@@ -87,3 +87,23 @@ describe("a chain without `ready` receives only requests that the experiment des
     expect(await send()).toMatchObject({ ok: true });
   });
 });
+
+describe("a member that refuses `GET /` is used again after its restart", () => {
+  const send = { post: "/send" };
+  test.each([
+    ["at once, if the experiment has no read", { send }, ["GET /"]],
+    [
+      "once it answers a read",
+      { send, read: { post: "/read/{key}", reads: "body" } },
+      ["GET /", "POST /read/w0-unwritten"],
+    ],
+  ])("%s", async (_, operations, probes) => {
+    const member = await startMember(0);
+    const sendOnce = await senderTo([member], custom({ operations, chain: undefined }));
+    member.stop();
+    expect(await sendOnce({ endpoint: 0 })).toMatchObject({ ok: false });
+    await member.restart();
+    expect(await sendOnce()).toMatchObject({ ok: true });
+    expect(member.requests).toEqual([...probes, "POST /send"]);
+  });
+});

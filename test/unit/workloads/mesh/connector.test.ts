@@ -81,7 +81,8 @@ async function startMesh(faults: RunSpec["faults"] = [], size = 3): Promise<read
   const endpoints = await mesh.start(size);
   const phases = { warmupMs: 0, measureMs: 60_000, cooldownMs: 0 };
   const parameters = { interval: 1_000, valueSize: 64, entries: 2 };
-  const spec = { run: "r1", seed: 1, workers: 1, endpoints, phases, parameters, faults } as unknown as RunSpec;
+  const arrival = { kind: "open", ratePerSecond: 10 };
+  const spec = { run: "r1", seed: 1, workers: 1, arrival, endpoints, phases, parameters, faults } as unknown as RunSpec;
   connector = await connect(spec, { worker: 0 });
   return endpoints;
 }
