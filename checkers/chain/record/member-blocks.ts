@@ -5,6 +5,7 @@ import { type Block, type BlockReader, NoBlockError } from "../../../workloads/c
 import type { BlockIndex } from "./block-index.ts";
 import type { ChainLog } from "./observation-log.ts";
 import { type ChainWalk, type QueuedRead, type ReadBlock, ReadQueue } from "./read-queue.ts";
+import { ReorgLog } from "./reorg-log.ts";
 
 /** The maximum number of concurrent block requests to one member. */
 export const maxConcurrentReads = 4;
@@ -84,13 +85,15 @@ export class MemberBlocks {
   /** The greatest height that has been queued for a first read, and for a reread as a final block. */
   #queuedUpTo: number;
   #queuedFinalUpTo: number;
-  /** The blocks that were replaced since the last reorg was logged. */
+  /** The blocks that were replaced in the current round of reads. */
   #replaced: ReadBlock[] = [];
+  readonly #reorgs: ReorgLog;
 
   constructor(member: WatchedMember, base: number, context: BlocksContext) {
     this.base = base;
     this.#member = member;
     this.#context = context;
+    this.#reorgs = new ReorgLog(member.endpoint.ordinal, context);
     this.#queuedUpTo = base - 1;
     this.#queuedFinalUpTo = base - 1;
   }
@@ -166,6 +169,7 @@ export class MemberBlocks {
       for (const [place, height] of heights.entries()) this.accept(height, answers[place] ?? "failed", height <= final);
     }
     this.#logReorg(head);
+    this.#reorgs.endRound();
   }
 
   async request(height: number): Promise<BlockResponse> {
@@ -189,6 +193,7 @@ export class MemberBlocks {
     const answer = height > (walk?.parentHeight ?? height) ? "absent" : received;
     const known = this.hashAt(height);
     const isRemoved = answer === "absent" && known !== undefined && known !== noBlock;
+    if (isRemoved && walk === undefined) this.#reorgs.missing.set(height, known);
     if (answer === "absent") this.#store(height, noBlock, false);
     if (this.#isWorthRetrying(height, answer, queued)) this.queue.retry(height, queued, this.#context.clock.nowUs());
     if (walk === undefined) return;
@@ -231,7 +236,10 @@ export class MemberBlocks {
       this.hasEmptyHeights ||= walk.from - height > 1 + walk.failures || walk.hash === hash;
     }
     if (hash === known) return;
-    if (known) this.#replaced.push({ height, hash: known });
+    const previous = known || this.#reorgs.missing.get(height);
+    this.#reorgs.missing.delete(height);
+    if (previous && previous !== hash) this.#replaced.push({ height, hash: previous });
+    if (previous !== hash) this.#reorgs.addBlock(hash);
     const parentHeight = this.parentBelow(height, block.parent);
     if (parentHeight === height - 1) index.addPredecessor(hash, parentHeight);
     else if (height > this.base)
@@ -266,13 +274,6 @@ export class MemberBlocks {
     const hashes = new Set([...this.#replaced.map(({ hash }) => hash), ...dropped]);
     hashes.delete(this.hashAt(this.blockBelow(lowest) ?? -1) ?? noBlock);
     this.#replaced = [];
-    if (hashes.size === 0) return;
-    const { log, clock } = this.#context;
-    log.chain_reorgs?.add({
-      member: this.#member.endpoint.ordinal,
-      time_us: clock.nowUs(),
-      height: lowest,
-      depth: hashes.size,
-    });
+    if (hashes.size > 0) this.#reorgs.addReplaced(lowest, hashes);
   }
 }
