@@ -2,7 +2,6 @@ import { basename, dirname, join, resolve } from "node:path";
 import type { z } from "zod";
 import type { Objective } from "../schema/objectives/objectives.ts";
 import { failoverOperations } from "../schema/objectives/sample-requirements.ts";
-import { podChanges } from "../schema/results/pod-changes.ts";
 import {
   type ObjectiveResult,
   type Reason,
@@ -29,7 +28,7 @@ import { describeMemoryGrowth } from "./metrics/memory-growth.ts";
 import { operationTotals } from "./metrics/merge-workers.ts";
 import { noiseFloors } from "./metrics/noise.ts";
 import { minorityPartitionsOf } from "./metrics/partitioned-writes.ts";
-import { imagesDuringRun, impliedRestartObjectives } from "./metrics/pod-changes.ts";
+import { explainedPodChanges, imagesDuringRun, impliedRestartObjectives } from "./metrics/pod-changes.ts";
 import { rowsScheduledFrom } from "./metrics/rows.ts";
 import { computeMetrics, type Metrics, splitUnboundedMetrics } from "./metrics/run-metrics.ts";
 import { failingOperations, impliedSuccessObjectives } from "./metrics/success.ts";
@@ -190,7 +189,9 @@ function summaryOf(data: RunData, whole: CompleteRun | null): z.input<typeof sum
     operations: whole === null ? {} : operationsOf(whole),
     ...(whole && { checkers: whole.checked.map(toCheckerResult) }),
     ...(spec &&
-      conductor?.members && { members: { pods: conductor.members.pods, changes: podChanges({ spec, conductor }) } }),
+      conductor?.members && {
+        members: { pods: conductor.members.pods, changes: explainedPodChanges(whole ?? { spec, conductor }) },
+      }),
     faults: (conductor?.faults ?? []).map((fault, position) => ({
       ...fault,
       ...disturbanceOf(whole, position),

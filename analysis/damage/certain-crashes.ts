@@ -1,16 +1,12 @@
 /** Distinguishes the crashes that are defects from those that a busy machine may have caused. */
 import { wasShortOfCpu } from "../checks/cpu-starvation.ts";
 import type { MeasuredRun } from "../measured-run.ts";
-import { type Crash, crashTimeOf } from "./crashes.ts";
+import { type Crash, crashTimeOf, defectExitCodes, slownessPattern } from "./crashes.ts";
 
 /** A CPU shortage within this time before a crash may have caused the crash. */
 export const beforeCrashMs = 10_000;
-/** The exit codes for SIGILL, SIGBUS, SIGFPE and SIGSEGV. Watchdogs use SIGABRT, so it proves nothing. */
-const defectExitCodes = [132, 135, 136, 139];
 /** A program that Kubernetes stops after a failed liveness probe exits with one of these codes. */
 const stoppedExitCodes = [0, 137, 143];
-/** A sound program may give up when it or its peers are too slow. */
-const slownessPattern = /time[d ]*out|deadline|watchdog|\blease\b|connection ?(refused|reset)|ECONN|out ?of ?memory/i;
 /** A fatal error that recurs this often does not depend on timing. */
 const minRepetitions = 3;
 

@@ -17,6 +17,20 @@ const clockToleranceMs = 250;
 /** A program that got SIGKILL had no chance to log a reason. */
 export const killedExitCode = 137;
 
+/** The exit codes for SIGILL, SIGBUS, SIGFPE and SIGSEGV. Watchdogs use SIGABRT, so it proves nothing. */
+export const defectExitCodes = [132, 135, 136, 139];
+/** A sound program may give up when it or its peers are too slow. */
+export const slownessPattern =
+  /time[d ]*out|deadline|watchdog|\blease\b|connection ?(refused|reset)|ECONN|out ?of ?memory/i;
+/** A sound program may also give up until names resolve, and until its predecessor has released an address or a lock. */
+const startupPattern =
+  /resol[uv]|no such host|unknown ?host|lookup|\bdns\b|gaierror|getaddrinfo|ENOTFOUND|EAI_|unreachable|no route|in ?use|\block(ed)?\b/i;
+
+/** Returns true if an exit shows a defect, however soon it follows a restart. */
+const isPanic = ({ exitCode, line }: Crash): boolean =>
+  defectExitCodes.includes(exitCode) ||
+  (line?.severity === "panic" && !slownessPattern.test(line.text) && !startupPattern.test(line.text));
+
 const sourceOf = ({ pod, container }: Pick<CrashExit, "pod" | "container">): string => `${pod}/${container}`;
 
 /** Returns the best estimate for the time of a crash. Kubernetes reports an exit up to seconds later. */
@@ -50,6 +64,8 @@ export async function readCrashes(folder: string, spec: RunSpec, conductor: Cond
   await readOptional(scan, "The logs cannot be read.");
   return searches
     .map(({ exit, finder }) => ({ ...exit, line: exit.exitCode === killedExitCode ? undefined : finder.line }))
+    .map((crash) => ({ ...crash, isCounted: crash.isCounted || isPanic(crash) }))
+    .filter(({ isCounted, isBeforeReady }) => isCounted || !isBeforeReady)
     .sort((one, other) => crashTimeOf(one) - crashTimeOf(other));
 }
 

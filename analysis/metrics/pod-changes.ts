@@ -6,14 +6,23 @@ import { exemptPods } from "../../schema/run/spec.ts";
 import type { MeasuredRun, RunExecution } from "../measured-run.ts";
 import { plural } from "../report/format.ts";
 
+type RunWithCrashes = RunExecution & Partial<Pick<MeasuredRun, "crashes">>;
+
+/** Returns the changes to the pods. An exit during a restart is the program's own if its log shows a panic. */
+export function explainedPodChanges(run: RunWithCrashes): PodChange[] {
+  const isCounted = ({ pod, atMs }: PodChange) =>
+    run.crashes?.some((crash) => crash.isCounted && crash.pod === pod && crash.atMs === atMs);
+  return podChanges(run).map((change) =>
+    change.by === "fault" && isCounted(change) ? { ...change, by: "itself" } : change,
+  );
+}
+
 /** Returns the unexpected exits of all pods except those that are not judged. */
-export const unexpectedExits = (run: RunExecution): PodChange[] =>
-  podChanges(run).filter(({ by, pod }) => by === "itself" && !exemptPods(run.spec).includes(pod));
+export const unexpectedExits = (run: RunWithCrashes): PodChange[] =>
+  explainedPodChanges(run).filter(({ by, pod }) => by === "itself" && !exemptPods(run.spec).includes(pod));
 
 /** Returns an implicit missed objective if a member crashed and the experiment has no objective on `restarts`. */
-export function impliedRestartObjectives(
-  run: Pick<MeasuredRun, "spec" | "conductor" | "objectives">,
-): ObjectiveResult[] {
+export function impliedRestartObjectives(run: RunWithCrashes & Pick<MeasuredRun, "objectives">): ObjectiveResult[] {
   const [first, ...others] = unexpectedExits(run);
   if (first === undefined || run.objectives.some(({ metric }) => metric === "restarts")) return [];
   const more = others.length === 0 ? "" : `, and ${plural(others.length, "other exit")}`;

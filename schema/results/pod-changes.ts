@@ -68,16 +68,15 @@ export interface CrashExit extends Readonly<PodRecord["ends"][number]> {
   readonly previousExitAtMs: number;
   /** False if `restarts` tolerates the exit, because it came during the restart after a fault. */
   readonly isCounted: boolean;
+  /** True if the pod became ready for the first time after the exit. A program may exit until its name resolves. */
+  readonly isBeforeReady: boolean;
   /** True if the pod was ready when it was last seen, or was replaced. */
   readonly hasRecovered: boolean;
   /** The fault or upgrade from which the pod was still starting. */
   readonly restart?: { readonly fault: FaultEvidence; readonly stoppedAtMs: number };
 }
 
-/**
- * Returns the exits that count as `restarts`, and the tolerated exits of a replacement pod. An exit after which such a
- * pod became ready for the first time is omitted, because a program may exit until its name resolves.
- */
+/** Returns the exits that count as `restarts`, and the tolerated exits of a replacement pod. */
 export function crashExits({ conductor }: ConductorRecord): CrashExit[] {
   const { members, faults, upgradesBeforeLoad = [] } = conductor;
   const all = [...upgradesBeforeLoad, ...faults];
@@ -93,8 +92,7 @@ export function crashExits({ conductor }: ConductorRecord): CrashExit[] {
     );
     return ends.flatMap((end, index) => {
       const causes = faults.filter((fault) => exitsCausedBy(fault, record).includes(end));
-      const isCrash = causes.every((fault) => fault === restart?.fault && end.atMs >= (readyAtMs ?? 0));
-      if (!isCrash || lostContainerReasons.includes(end.reason)) return [];
+      if (causes.some((fault) => fault !== restart?.fault) || lostContainerReasons.includes(end.reason)) return [];
       const previous = ends.slice(0, index).findLast(({ container }) => container === end.container);
       const isStarting = causes.length > 0 || end.atMs <= (readyAtMs ?? Infinity) + faultExitGraceMs;
       return {
@@ -102,6 +100,7 @@ export function crashExits({ conductor }: ConductorRecord): CrashExit[] {
         pod,
         previousExitAtMs: previous?.atMs ?? restart?.stoppedAtMs ?? -Infinity,
         isCounted: causes.length === 0,
+        isBeforeReady: causes.length > 0 && end.atMs < (readyAtMs ?? 0),
         hasRecovered: isReadyPod(record) || record.goneAtMs !== null,
         ...(restart !== undefined && isStarting && { restart }),
       };

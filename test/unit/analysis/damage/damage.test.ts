@@ -63,6 +63,25 @@ test("the exit by a kill and an exit before the new pod is ready are no damage, 
   ]);
 });
 
+test.each([
+  [5_000, "panic: no snapshot exists yet", 1],
+  [7_000, "panic: no snapshot exists yet", 1],
+  [5_000, "panic: lookup kv-1.kv: no such host", 0],
+  [7_000, "panic: dial tcp 10.0.0.7:80: connection refused", 0],
+  [7_000, "Error: the peers are not ready", 0],
+])("an exit at %i ms, during a restart and after the line %j, counts %i times", async (atMs, line, restarts) => {
+  const readyAtMs = measureFromMs + 6_000;
+  const { summary } = await analyseCrashedRun([], [lineAt(atMs - 100, line)], {
+    editConductor: (conductor) => {
+      const [member] = conductor.faults.flatMap(({ members }) => members);
+      Object.assign(member ?? {}, { pod: "kv-1", replacementUid: "new", readyAtMs });
+      return { ...conductor, members: { pods: [podRecord("kv-1", { uid: "new", readyAtMs, ends: [exitAt(atMs)] })] } };
+    },
+  });
+  expect(summary.metrics.restarts).toBe(restarts);
+  expect(summary.members?.changes.filter(({ by }) => by === "itself")).toHaveLength(restarts);
+});
+
 test("a new version that refuses its database leads with its error", async () => {
   const { summary } = await analyseCrashedRun([], [lineAt(6_000, "Fatal: database version is 8, want 7")], {
     editConductor: (conductor) => ({
