@@ -66,6 +66,8 @@ export interface BuiltInJudgement extends Judgement {
   readonly caveats?: readonly string[];
   /** Describes for a property the damage that the checker saw and tolerates. The verdict states it as a caveat. */
   readonly tolerated?: Readonly<Record<string, string>>;
+  /** The lowest ratio of the work at the end of the run to the earlier work. It is 1 without a lasting change. */
+  readonly paceRatio?: number;
   /** The periods without progress, for the timeline. */
   readonly halts?: readonly HaltPeriod[];
   /** Explains why a metric has no value, or why its value proves nothing. */

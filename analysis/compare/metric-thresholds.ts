@@ -158,6 +158,9 @@ export function displayOnlyReason(metric: string, runs: readonly RunRecord[]): s
   if (measure === "rate" && open) {
     return "arrival is open, so the load sets it: achieved_ratio says how much of that was served";
   }
+  if (metric === "pace_ratio") {
+    return "it already compares the end of each run with its start";
+  }
   if (metric === "memory_growth") {
     return "it depends on when the members collect garbage";
   }

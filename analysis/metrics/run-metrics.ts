@@ -122,6 +122,8 @@ export function computeMetrics(run: MeasuredRun, checked: CompleteRun["checked"]
     const value = measure(run);
     if (typeof value === "number") metrics[name] = value;
   }
+  const paceRatios = checked.flatMap(({ judgement }) => judgement.paceRatio ?? []);
+  if (paceRatios.length > 0) metrics.pace_ratio = Math.min(...paceRatios);
   return {
     ...metrics,
     ...systemMetricValues(run),

@@ -6,8 +6,8 @@ import type { MeasuredRun } from "../measured-run.ts";
 import { formatCount, formatRatio, plural } from "../report/format.ts";
 import { forEachOperation } from "../results/events.ts";
 
-/** Failures are stated from this number and this share of an operation, which leaves its p99 without a value. */
-const manyFailures = { count: 3, share: 0.01 };
+/** Failures are stated from this number and this share of an operation, which leaves its p95 without a value. */
+const manyFailures = { count: 3, share: 0.05 };
 /** Failures within this time after a fault are part of the recovery. */
 const recoveryMs = 15_000;
 

@@ -6,9 +6,11 @@ import { forEachOperation } from "../../analysis/results/events.ts";
 import type { WorkerData } from "../../analysis/results/read-run.ts";
 import { executedUpgrades } from "../../schema/results/upgrades.ts";
 import { systemOf } from "../../schema/systems/index.ts";
+import { reportChanges } from "../shared/liveness/changes/caveats.ts";
 import { type PropertyFinding, reportOutcomes } from "../shared/liveness/findings.ts";
 import { never } from "../shared/liveness/limits.ts";
 import { recoverySettingsOf } from "../shared/liveness/settings.ts";
+import type { Judged } from "../shared/liveness/subject.ts";
 import { faultTimesOf, type LoadTimes, loadTimesOf } from "../shared/liveness/timeline.ts";
 import { judgeService } from "./judge-service.ts";
 import { judgeUpgrades, upgradeBlindSpots } from "./judge-upgrades.ts";
@@ -25,13 +27,15 @@ import { judgedPods, readinessOutcomes } from "./subjects/readiness.ts";
 export function judge(run: AnalyzedRun): BuiltInJudgement {
   const { spec, conductor } = run;
   const upgrades = executedUpgrades(spec, conductor);
-  const byProperty = { ...judgeSubjects(run), ...(upgrades.length > 0 && { upgrade: judgeUpgrades(run, upgrades) }) };
+  const { bySubjects, changes } = judgeSubjects(run);
+  const byProperty = { ...bySubjects, ...(upgrades.length > 0 && { upgrade: judgeUpgrades(run, upgrades) }) };
   const findings = Object.entries<PropertyFinding>(byProperty);
   const missesLeader = !("leadership" in byProperty) && spec.recovery?.hasLeader === true;
   const textsOf = (state: "held" | "notChecked") =>
     Object.fromEntries(findings.flatMap(([name, { [state]: text }]) => (text === undefined ? [] : [[name, text]])));
   return {
     metrics: {},
+    ...changes,
     held: textsOf("held"),
     notChecked: textsOf("notChecked"),
     violations: findings.flatMap(([, { violation }]) => violation ?? []),
@@ -48,7 +52,7 @@ export function judge(run: AnalyzedRun): BuiltInJudgement {
 }
 
 /** Applies the rule to the observations of each worker, at the time of that worker's last check. */
-function judgeSubjects(run: AnalyzedRun): Record<string, PropertyFinding> {
+function judgeSubjects(run: AnalyzedRun) {
   const { spec, experiment, conductor, faults } = run;
   const settings = { ...recoverySettingsOf(experiment, systemOf(experiment.network)), ...spec.recovery };
   const times = loadTimesOf(spec, run.startAtMs);
@@ -69,9 +73,10 @@ function judgeSubjects(run: AnalyzedRun): Record<string, PropertyFinding> {
   const context = at(checkedAtMs);
   const { timeline } = context;
   const operations = workers.flatMap((worker) => operationOutcomes(worker, at(worker.phase?.settledMs)));
+  const { readiness, pods: readyPods = [] } = judgeReadiness(run, context);
   const findings: Record<string, PropertyFinding> = {
     service: judgeService(run, timeline, operations),
-    readiness: judgeReadiness(run, context),
+    readiness,
   };
   const { leaderPolls = [], phase } = workers[0] ?? {};
   const lastPoll = leaderPolls.at(-1);
@@ -87,7 +92,10 @@ function judgeSubjects(run: AnalyzedRun): Record<string, PropertyFinding> {
     findings.freshness = reportOutcomes(run, timeline, freshness, { kind: "growing-staleness" }) ?? { held };
   }
   const violated = Object.entries(findings).filter(([, { violation }]) => violation !== undefined);
-  return { ...findings, ...findingsOfProbes(run, workers, context), ...Object.fromEntries(violated) };
+  return {
+    bySubjects: { ...findings, ...findingsOfProbes(run, workers, context), ...Object.fromEntries(violated) },
+    changes: reportChanges(run, timeline, [...operations, ...readyPods, ...freshness]),
+  };
 }
 
 /** Earlier versions stored no series, but their event log has the same operations. */
@@ -97,11 +105,11 @@ function seriesOfEvents(worker: WorkerData, load: LoadTimes) {
   return log.until(never);
 }
 
-function judgeReadiness(run: AnalyzedRun, context: ServiceContext): PropertyFinding {
-  if (run.conductor.members === undefined) return { notChecked: "the pods were not watched" };
+function judgeReadiness(run: AnalyzedRun, context: ServiceContext): { readiness: PropertyFinding; pods?: Judged[] } {
+  if (run.conductor.members === undefined) return { readiness: { notChecked: "the pods were not watched" } };
   const { pods, problem } = run.conductor.members;
   if (problem !== undefined)
-    return { unknown: { text: "the state of the pods at the end is unknown.", fix: undisturbedFix } };
+    return { readiness: { unknown: { text: "the state of the pods at the end is unknown.", fix: undisturbedFix } } };
   const present = judgedPods(run.spec, pods);
   const containers = present.reduce((sum, record) => sum + record.containers.length, 0);
   // A second start replaces a pod after the recovery phase, which must not hide what that phase found.
@@ -111,5 +119,6 @@ function judgeReadiness(run: AnalyzedRun, context: ServiceContext): PropertyFind
     .map((record) => ({ ...record, goneAtMs: null, containers: [] }));
   const outcomes = readinessOutcomes([...present, ...replaced], context);
   const held = `${plural(containers, "container")} in ${plural(present.length, "pod")}`;
-  return reportOutcomes(run, context.timeline, outcomes, { kind: "unready-container" }) ?? { held };
+  const readiness = reportOutcomes(run, context.timeline, outcomes, { kind: "unready-container" }) ?? { held };
+  return { readiness, pods: outcomes };
 }

@@ -11,6 +11,10 @@ const runMetrics: Readonly<Record<string, MetricDefinition>> = {
     kind: "ratio",
     text: "successful answers that came in the measure phase / operations that were due in it",
   },
+  pace_ratio: {
+    kind: "ratio",
+    text: "pace at the end of the run / earlier pace, for whatever slowed down most; 1 without a lasting change",
+  },
   restarts: { kind: "count", text: "number of times that a member's program exited unexpectedly" },
   failover: {
     kind: "duration",

@@ -209,6 +209,8 @@ export const runSpecSchema = z.strictObject({
         .strictObject({
           blockGapMs: z.number(),
           operationGapMs: z.number(),
+          /** True if the two gaps come from objectives. Absent in older specs. */
+          boundsOneGap: z.boolean().optional(),
           catchUpMs: z.number(),
           lostTransactions: z.number(),
           stuckMembers: z.number(),

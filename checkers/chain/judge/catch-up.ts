@@ -103,6 +103,7 @@ export function judgeCatchUp(run: ChainRun, members: readonly MemberProgress[], 
   const longestMs = Math.max(...members.map(({ catchUpMs }) => catchUpMs));
   findings.metrics.block_lag = Math.max(...members.map(({ lag }) => lag));
   findings.metrics.catch_up_time = longestMs;
+  findings.outcomes.push(...members.map(({ outcome }) => outcome));
 
   const { violated = [], pending = [] } = Object.groupBy(members, ({ outcome }) => outcome.state);
   // If no answer of a member could ever be read, the requests may be wrong for it.

@@ -8,6 +8,7 @@ import { splitMetric } from "../../../schema/objectives/metric-names.ts";
 import type { TextTable } from "../../../schema/results/summary.ts";
 import { executedUpgrades } from "../../../schema/results/upgrades.ts";
 import { systemOf } from "../../../schema/systems/index.ts";
+import { reportChanges } from "../../shared/liveness/changes/caveats.ts";
 import { never } from "../../shared/liveness/limits.ts";
 import { podNameOf } from "../../shared/pod-names.ts";
 import { HeightTimeline, PeakHeight } from "../heights.ts";
@@ -129,8 +130,10 @@ export function judge(analyzed: JudgeInput, settings: ChainRun["settings"]): Bui
     one.kind === "changed-final-block" ? { ...one, text: [one.text, ...reversals].join("; ") } : one,
   );
   const text = [coverage, ...(isForked ? [] : share), ...stall, ...drops, ...reorgs, ...reversals].join("; ");
+  const { outcomes, ...judged } = findings;
   return {
-    ...findings,
+    ...judged,
+    ...reportChanges(analyzed, run.lastChecks[0].timeline, outcomes),
     violations,
     titles,
     text,

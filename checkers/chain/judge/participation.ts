@@ -34,6 +34,7 @@ function findingOf(run: ChainRun, findings: ChainFindings): PropertyFinding {
   }
   const seating = seatingOf(check);
   const outcomes = dutyOutcomes(seating, check);
+  findings.outcomes.push(...outcomes);
   const judged = new Set(outcomes.map(({ subject }) => subject.validator));
   const tenures = sets ? tenuresOf(judged, seating.blocks, sets) : [];
   const finding = judgeJailings(run, tenures) ?? reportSilence(run, seating, outcomes);

@@ -19,6 +19,7 @@ export function judgeChainRecovery(run: ChainRun, findings: ChainFindings): numb
   const inclusion = lastChecks.flatMap((check) =>
     judgeRecovery(inclusionSubjects(transactionsOf(check), check), check.timeline),
   );
+  findings.outcomes.push(...progress, ...inclusion);
   const gaps = progress.filter((one) => one.state !== "held" && one.finding.kind === "gap");
   const isHalted = gaps.some(({ state }) => state === "violated");
   const members = run.timelines.map((heights, index) => ({

@@ -6,6 +6,7 @@ import type { TextTable } from "../../../schema/results/summary.ts";
 import type { ExecutedUpgrade } from "../../../schema/results/upgrades.ts";
 import type { Endpoint, RunSpec } from "../../../schema/run/spec.ts";
 import type { PropertyFinding, Surroundings } from "../../shared/liveness/findings.ts";
+import type { Judged } from "../../shared/liveness/subject.ts";
 import type { HeightTimeline, PeakHeight } from "../heights.ts";
 import type { ChainObservations } from "../read-observations.ts";
 import { nameOfValidator } from "../signed-blocks.ts";
@@ -47,6 +48,8 @@ export interface ChainFindings {
   readonly unknown: (EvidenceGap & { readonly property?: ChainProperty })[];
   readonly blindSpots: string[];
   readonly notes: string[];
+  /** The results of the rule for recovery, for all properties. */
+  readonly outcomes: Judged[];
   readonly tables: TextTable[];
 }
 
@@ -60,6 +63,7 @@ export const emptyFindings = (): ChainFindings => ({
   unknown: [],
   blindSpots: [],
   notes: [],
+  outcomes: [],
   tables: [],
 });
 

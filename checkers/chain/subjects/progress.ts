@@ -16,8 +16,9 @@ export function progressSubjects(context: ChainContext): Subject[] {
     deadlineMs,
     recoverMs: settings.recoverMs,
     normalGapMs: settings.normal?.blockGapMs,
+    boundsOneGap: settings.normal?.boundsOneGap,
   };
-  const head = { ...common, name: `the ${terms.chain}`, events: blockEvents(context) };
+  const head = { ...common, name: `the ${terms.chain}`, takes: `${terms.blocks} take`, events: blockEvents(context) };
   if (!reportsFinality(context)) return [head];
   return [head, { ...common, name: `the ${terms.finalHeight}`, ...finalitySeries(context) }];
 }

@@ -71,6 +71,7 @@ function subjectOf(series: OperationSeries, context: ServiceContext): OperationS
     events: seconds.flatMap(eventsOf),
     deadlineMs: settings.outageMs,
     normalGapMs: settings.normal?.operationGapMs,
+    boundsOneGap: settings.normal?.boundsOneGap,
     isStrict: true,
     // A transaction may wait for its block, and the chain's own pauses are judged from the blocks.
     ...(spec.chain?.operations.includes(operation) && ({ ignoredGaps: "ended" } as const)),

@@ -111,7 +111,7 @@ function describeWithCodes({ subject, finding }: Damaged, timeline: Timeline): [
   return [subject.codes?.length ? `${figures} (${subject.codes.slice(0, 3).join(", ")})` : figures, comparison];
 }
 
-const formatShare = ({ good, bad }: Counts): string =>
+export const formatShare = ({ good, bad }: Counts): string =>
   `${formatCount(Math.round(good))} of ${formatCount(Math.round(good + bad))}`;
 
 /** Returns a clause about the end of the run, and its continuation with the figure at the start. */

@@ -43,7 +43,8 @@ export function gapsOf(events: readonly WorkEvent[]): Gap[] {
 }
 
 const lengthOf = ({ fromMs, toMs }: Gap): number => toMs - fromMs;
-const meanOf = (values: readonly number[]): number => values.reduce((sum, value) => sum + value, 0) / values.length;
+export const meanOf = (values: readonly number[]): number =>
+  values.reduce((sum, value) => sum + value, 0) / values.length;
 
 export function usualGapsOf(gaps: readonly Gap[], timeline: Timeline): UsualGaps {
   // A gap that has only just ended may be the damage itself, even if it began at the start.
@@ -92,10 +93,17 @@ function pausesOfDesign(calm: readonly Gap[], ordinaryMs: number, { loadFromMs, 
 export function judgeGaps(subject: Subject, all: readonly Gap[], usual: UsualGaps, timeline: Timeline): Outcome[] {
   const gaps = all.filter(({ toMs }) => toMs > timeline.faultsToMs);
   const allowed = { ...usual, limitMs: Math.max(usual.limitMs, subject.normalGapMs ?? 0) };
+  const { keptShare, boundedShare } = limits;
+  const interruptions = () => [
+    judgeInterruptions(subject, gaps, allowed, keptShare, timeline),
+    ...(subject.boundsOneGap && allowed.limitMs > usual.limitMs
+      ? [judgeInterruptions(subject, gaps, usual, boundedShare, timeline)]
+      : []),
+  ];
   return [
     ...gaps.filter(({ toMs }) => toMs > timeline.loadToMs).map((gap) => judgeLastGap(subject, gap, usual, timeline)),
     judgeFirstGap(subject, gaps[0], usual, timeline),
-    subject.ignoredGaps === "ended" ? held : judgeInterruptions(subject, gaps, allowed, timeline),
+    ...(subject.ignoredGaps === "ended" ? [] : interruptions()),
   ];
 }
 
@@ -120,8 +128,18 @@ function judgeFirstGap({ recoverMs }: Subject, gap: Gap | undefined, usual: Usua
   return { state: "violated", finding: { kind: "late", fromMs, toMs: gap.provedToMs, usualMs: usual.longestMs } };
 }
 
-/** Damage that comes and goes looks healthy in between, so a subject must keep working after each interruption. */
-function judgeInterruptions(subject: Subject, gaps: readonly Gap[], usual: UsualGaps, timeline: Timeline): Outcome {
+/**
+ * Damage that comes and goes looks healthy in between, so a subject must keep working after each interruption.
+ *
+ * @param share The part of the time for which the subject must work
+ */
+function judgeInterruptions(
+  subject: Subject,
+  gaps: readonly Gap[],
+  usual: UsualGaps,
+  share: number,
+  timeline: Timeline,
+): Outcome {
   const { faultsToMs, loadToMs, continuesLoad } = timeline;
   const minHoldMs = subject.isStrict ? limits.minHoldMs : 0;
   let streak: { readonly fromMs: number; readonly toMs: number }[] = [];
@@ -135,7 +153,7 @@ function judgeInterruptions(subject: Subject, gaps: readonly Gap[], usual: Usual
     if (fromMs > untilMs) streak = [];
     streak.push({ fromMs, toMs });
     // The faults explain a slow return, so its length does not count against later pauses.
-    const owedMs = (followsRelapse ? Math.max(0, untilMs - fromMs) : 0) + holdMsAfter(toMs - fromMs);
+    const owedMs = (followsRelapse ? Math.max(0, untilMs - fromMs) : 0) + holdMsAfter(toMs - fromMs, share);
     followsRelapse = isRelapse;
     untilMs = toMs + Math.min(limits.maxHoldMs, Math.max(owedMs, isRelapse ? minHoldMs : 0));
   }

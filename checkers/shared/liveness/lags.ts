@@ -9,11 +9,18 @@ export function usualLagOf(lags: readonly Lag[], timeline: Timeline): number {
   return early.length === 0 ? 0 : median(early.map(({ lagMs }) => lagMs));
 }
 
+const slackOf = ({ lagStepMs = 0 }: Subject): number => Math.max(limits.lagSlackMs, lagStepMs);
+
+/** Returns the lags since the last one that was normal, or that a fault explains. */
+export function unusualLagsOf(subject: Subject, usualMs: number, { faultsToMs }: Timeline): Lag[] {
+  const { lags = [] } = subject;
+  const limitMs = usualMs + slackOf(subject);
+  return lags.slice(lags.findLastIndex(({ atMs, lagMs }) => lagMs <= limitMs || atMs < faultsToMs) + 1);
+}
+
 export function judgeLag(subject: Subject, usualMs: number, timeline: Timeline): Outcome {
-  const { lags = [], lagStepMs = 0 } = subject;
-  const slackMs = Math.max(limits.lagSlackMs, lagStepMs);
-  const lastNormal = lags.findLastIndex(({ atMs, lagMs }) => lagMs <= usualMs + slackMs || atMs < timeline.faultsToMs);
-  const unusual = lags.slice(lastNormal + 1);
+  const slackMs = slackOf(subject);
+  const unusual = unusualLagsOf(subject, usualMs, timeline);
   const [first, last] = [unusual[0], unusual.at(-1)];
   if (first === undefined || last === undefined) return held;
   const finding = { kind: "lag", fromMs: first.atMs, toMs: last.atMs, lagMs: last.lagMs, usualMs } as const;

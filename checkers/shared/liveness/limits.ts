@@ -24,6 +24,8 @@ export const limits = {
 
   /** A subject must keep this part of its usual share of good events, and work for this part of the time. */
   keptShare: 0.7,
+  /** Between gaps that an objective allows, a subject must work for this part of the time. */
+  boundedShare: 0.55,
   /** A strict subject may fail twice as often as usual, plus this share. */
   strictShare: 0.02,
   /** The share of fresh reads, and of the votes of a new validator, that is expected without a start to compare with. */
@@ -53,7 +55,18 @@ export const limits = {
   detailMs: 300_000,
 } as const;
 
+/** The numbers that decide whether a pass states a change. They affect no verdict, except through `pace_ratio`. */
+export const changeLimits = {
+  /** A smaller loss of work is not stated. */
+  lostShare: 0.07,
+  /** A mean gap must have grown by this time, and by this many standard errors. */
+  slowerMs: 50,
+  standardErrors: 4,
+  /** Chance must explain a lower share with less than this probability. */
+  chance: 0.001,
+} as const;
+
 export const never = Number.POSITIVE_INFINITY;
 
 /** Returns the time for which a subject must work to make up for a time in which it did not. */
-export const holdMsAfter = (lostMs: number): number => (lostMs * limits.keptShare) / (1 - limits.keptShare);
+export const holdMsAfter = (lostMs: number, share: number = limits.keptShare): number => (lostMs * share) / (1 - share);

@@ -43,7 +43,7 @@ export function judgeRecovery<One extends Subject>(subjects: readonly One[], tim
   });
 }
 
-const middleOf = <Item>(items: readonly Item[], keyOf: (item: Item) => number): Item =>
+export const middleOf = <Item>(items: readonly Item[], keyOf: (item: Item) => number): Item =>
   items.toSorted((one, other) => keyOf(one) - keyOf(other))[items.length >> 1] as Item;
 
 /** The absence of bad events proves nothing, so work that was due at the end must have been done. */

@@ -29,6 +29,7 @@ export function recoverySettingsOf(experiment: Experiment, system: AnySystem) {
     normal: {
       blockGapMs: gapMs("finality_gap"),
       operationGapMs: gapMs("finality_gap", "gap", "halt"),
+      ...(usualGap === undefined && { boundsOneGap: true }),
       catchUpMs: maxOf("catch_up_time"),
       lostTransactions: maxOf("lost_transactions", "lost_entries"),
       stuckMembers: maxOf("stuck_members"),

@@ -37,6 +37,8 @@ export interface Subject {
   readonly absence: string;
   /** Completes "3 of 60", such as `operations succeeded`. */
   readonly goodEvents?: string;
+  /** For a subject whose events follow each other without a pause: the words before their interval, such as `blocks take`. */
+  readonly takes?: string;
   /** The errors at the end of the run. */
   readonly codes?: readonly string[];
   /** The setting that declares damage of a kind to be normal, worded to follow "if that is normal,". */
@@ -49,6 +51,8 @@ export interface Subject {
   readonly recoverMs?: number | undefined;
   /** A gap that the experiment declares to be normal. */
   readonly normalGapMs?: number | undefined;
+  /** True if that gap is the limit of an objective, which says nothing about the number of such gaps. */
+  readonly boundsOneGap?: boolean | undefined;
   /** Gaps that belong to another subject, such as the chain's halts, or that occur by chance. */
   readonly ignoredGaps?: "ended" | "all";
   /** True for a state that held without a gap when the load began, so that its events need not show the start. */

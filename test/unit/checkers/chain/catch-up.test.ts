@@ -48,7 +48,7 @@ test("no member is behind blocks that all members have lost", async () => {
   expect(metrics.catch_up_time).toBeLessThan(1_000);
 });
 
-test("a member that stands still again and again fails the run, but one that does so once passes", async () => {
+test("a member that stands still again and again fails the run, even if an objective allows each halt", async () => {
   const stalls = (times: number) => (ms: number) => {
     const phaseMs = (ms - 6_000) % 13_000;
     return ms < 6_000 || ms > 6_000 + 13_000 * times || phaseMs > 6_000 ? ms : ms - phaseMs;
@@ -75,7 +75,8 @@ test("a chain that halts again and again fails the run, but one that does so onc
     ),
   ]);
   const objectives = [{ metric: "finality_gap", max: 8_000 }];
-  expect((await judgeSimulated(plainChain({ heightAt: halts(99), objectives }))).verdict).toBe("pass");
+  expect((await judgeSimulated(plainChain({ heightAt: halts(99), objectives }))).verdict).toBe("fail");
+  expect((await judgeSimulated(plainChain({ heightAt: halts(2), objectives }))).verdict).toBe("pass");
   expect((await judgeSimulated(plainChain({ heightAt: halts(1) }))).verdict).toBe("pass");
 });
 
