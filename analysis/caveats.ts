@@ -1,6 +1,6 @@
 /** Collects what got worse in a run without failing it. */
 import type { CheckerOutcome, CompleteRun } from "./measured-run.ts";
-import { describeFileGrowth, describeMemoryGrowth, describeOverfullVolumes } from "./metrics/memory-growth.ts";
+import { describeFileGrowth, describeMemoryGrowth, describeOverfullVolumes } from "./metrics/leaks.ts";
 import { unexpectedExits } from "./metrics/pod-changes.ts";
 import { describeFailedOperations } from "./metrics/success.ts";
 import { formatMetric, plural } from "./report/format.ts";

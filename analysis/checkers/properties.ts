@@ -11,8 +11,8 @@ type Requirements = Pick<Experiment, "objectives" | "waive">;
 
 /**
  * Determines the state of each property of a checker. The order of precedence is: a waiver, a violation, an evidence
- * gap, a violation that an objective allows, `tolerated`, `notApplicable`, `notChecked`, and evidence. A property with none of these
- * is unknown.
+ * gap, a violation that an objective allows, `tolerated`, `notApplicable`, `notChecked`, and evidence. A property with
+ * none of these is unknown.
  *
  * @throws Error if the judgement names a property or a kind of violation that the checker does not declare
  */

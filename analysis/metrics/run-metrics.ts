@@ -4,7 +4,7 @@ import { systemOf } from "../../schema/systems/index.ts";
 import type { CompleteRun, MeasuredRun } from "../measured-run.ts";
 import { forEachOperation, type LoggedOperation } from "../results/events.ts";
 import { percentilesMs } from "./histogram.ts";
-import { memoryGrowth } from "./memory-growth.ts";
+import { memoryGrowth } from "./leaks.ts";
 import type { OperationTotals } from "./merge-workers.ts";
 import { unexpectedExits } from "./pod-changes.ts";
 import { expressionMetrics } from "./promql.ts";

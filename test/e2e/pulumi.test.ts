@@ -106,7 +106,7 @@ describe.skipIf(!cluster.available)("plain pulumi", () => {
       const network = new orrery.Network("restored", { file: "chain.yaml", set: { "network.from": "saved.orrery", "network.setup": { command: ["true"] } } });
       export const { conclusion } = new orrery.Run("from-file", { network });`,
       );
-      expect(await up()).toContain("PASS: ");
+      expect(await up()).toMatch(/PASS[:,] /);
     });
 
     test("updates a released kind of program in place, grows its volumes, and refuses to lose data", async () => {

@@ -98,7 +98,7 @@ export async function expectGatedRelease(folder: string, base: NodeJS.ProcessEnv
 
   env.BUILD = "sound";
   expect(await pulumi("preview")).toMatch(/StatefulSet.*release-sound.*a preview sends no load/s);
-  expect(await up()).toContain("PASS: ");
+  expect(await up()).toMatch(/PASS[:,] /);
   expect(existsSync((await outputs()).report)).toBe(true);
 
   env.BUILD = "forgetful";
@@ -115,6 +115,6 @@ export async function expectGatedRelease(folder: string, base: NodeJS.ProcessEnv
   expect(["release-sound", "release-forgetful"].filter((name) => state.includes(name))).toEqual(["release-sound"]);
 
   env.BUILD = "sound";
-  expect(await up()).toContain("PASS: ");
+  expect(await up()).toMatch(/PASS[:,] /);
   await pulumi("up", "--yes", "--expect-no-changes");
 }

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { isExhaustive, testSeed } from "../../../support/level.ts";
 import { type Case, drawCases, type JudgedCase, judgeScenario } from "../../../support/verdicts/cases.ts";
-import { isWrong } from "../../../support/verdicts/grading.ts";
+import { errorOf, figures, isWrong } from "../../../support/verdicts/grading.ts";
 import { isGrowingLag } from "../../../support/verdicts/patterns.ts";
 import { repeatCommand } from "../../../support/verdicts/scenario-files.ts";
 import { timelineOf } from "../../../support/verdicts/timeline.ts";
@@ -17,6 +17,9 @@ function kindOf({ scenario, truth }: Case): string {
   const { design, damage, defect } = timelineOf(scenario);
   if (defect !== null) return `${design.kind} with ${defect.kind}`;
   if (truth === "busy") return `sound ${design.kind} on a busy machine`;
+  const { hasForks, reorgs } = scenario.conditions;
+  if (truth === "sound" && design.kind === "chain" && design.finality === "epoch" && hasForks && reorgs.stepMs > 0)
+    return `sound chain with slow reorgs, during which ${reorgs.meanwhile}`;
   if (truth === "sound")
     return design.kind === "chain"
       ? `sound chain, ${design.finality} finality, blocks ${design.blocks}`
@@ -41,13 +44,21 @@ function lineOf(judged: JudgedCase): string {
   return `${id} ${kindOf(judged)}: ${verdict} after ${Math.round(waitedMs / 1000)} s${[...others, ...stated].join("")}\n`;
 }
 
-test("the cheapest case of each kind gets its recorded verdict, property states and simulated wait", async () => {
+test("the cheapest case of each kind gets its recorded verdict, property states and simulated wait, and true figures", async () => {
   const cheapestFirst = drawCases(1, { sound: 1_000, damaged: 1_000, unsafe: 500, busy: 100 }).cases.sort(
     (one, other) => costOf(one) - costOf(other),
   );
   const byKind = Map.groupBy(cheapestFirst, kindOf);
   const judged = await judgeAll([...byKind.keys()].sort().flatMap((kind) => byKind.get(kind)?.[0] ?? []));
   expect(errorsIn(judged)).toEqual([]);
+  for (const [name, figure] of Object.entries(figures)) {
+    const compared = judged.filter((one) => errorOf(figure, one) !== undefined);
+    expect(compared, name).not.toEqual([]);
+    expect(
+      compared.filter((one) => errorOf(figure, one) !== 0).map(({ id }) => repeatCommand(id)),
+      name,
+    ).toEqual([]);
+  }
   await expect(judged.map(lineOf).join("")).toMatchFileSnapshot("slice.snap");
 });
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { MeasuredRun } from "../../../../analysis/measured-run.ts";
-import { describeFileGrowth, describeMemoryGrowth, memoryGrowth } from "../../../../analysis/metrics/memory-growth.ts";
+import { describeFileGrowth, describeMemoryGrowth, memoryGrowth } from "../../../../analysis/metrics/leaks.ts";
 
 function runWith(mebibytesAt: (second: number) => number, seconds = 40, ends: { atMs: number }[] = []) {
   const samples = Array.from({ length: seconds }, (_, second) => ({
