@@ -513,7 +513,7 @@ graph:
           pods: {namespace: orrery-ceramic, selector: {app.kubernetes.io/instance: ceramic, app.kubernetes.io/name: ceramic}}
           recovery:
             limitMs: 333000
-            normal: {blockGapMs: 0, catchUpMs: 0, lostTransactions: 0, operationGapMs: 0, restarts: 0, stuckMembers: 0}
+            normal: {blockGapMs: 0, boundsOneGap: true, catchUpMs: 0, lostTransactions: 0, operationGapMs: 0, restarts: 0, stuckMembers: 0}
             outageMs: 30000
             unreadyMs: 60000
             waived: []

@@ -637,7 +637,7 @@ graph:
           pods: {namespace: orrery-cometbft, selector: {app.kubernetes.io/instance: cometbft, app.kubernetes.io/name: custom}}
           recovery:
             limitMs: 844000
-            normal: {blockGapMs: 0, catchUpMs: 0, lostTransactions: 0, operationGapMs: 0, restarts: 0, stuckMembers: 0}
+            normal: {blockGapMs: 0, boundsOneGap: true, catchUpMs: 0, lostTransactions: 0, operationGapMs: 0, restarts: 0, stuckMembers: 0}
             outageMs: 120000
             unreadyMs: 60000
             waived: []

@@ -692,7 +692,7 @@ graph:
           pods: {namespace: orrery-cosmos, selector: {app.kubernetes.io/instance: cosmos, app.kubernetes.io/name: custom}}
           recovery:
             limitMs: 945000
-            normal: {blockGapMs: 0, catchUpMs: 0, lostTransactions: 0, operationGapMs: 0, restarts: 0, stuckMembers: 0}
+            normal: {blockGapMs: 0, boundsOneGap: true, catchUpMs: 0, lostTransactions: 0, operationGapMs: 0, restarts: 0, stuckMembers: 0}
             outageMs: 120000
             unreadyMs: 60000
             waived: []

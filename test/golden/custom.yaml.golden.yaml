@@ -283,7 +283,7 @@ graph:
           recovery:
             hasLeader: true
             limitMs: 373000
-            normal: {blockGapMs: 0, catchUpMs: 0, lostTransactions: 0, operationGapMs: 0, restarts: 0, stuckMembers: 0}
+            normal: {blockGapMs: 0, boundsOneGap: true, catchUpMs: 0, lostTransactions: 0, operationGapMs: 0, restarts: 0, stuckMembers: 0}
             outageMs: 30000
             unreadyMs: 60000
             waived: []

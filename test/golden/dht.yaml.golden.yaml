@@ -704,7 +704,7 @@ graph:
           pods: {namespace: orrery-dht, selector: {app.kubernetes.io/instance: dht, app.kubernetes.io/name: dht}}
           recovery:
             limitMs: 354000
-            normal: {blockGapMs: 0, catchUpMs: 0, lostTransactions: 0, operationGapMs: 0, restarts: 0, stuckMembers: 0}
+            normal: {blockGapMs: 0, boundsOneGap: true, catchUpMs: 0, lostTransactions: 0, operationGapMs: 0, restarts: 0, stuckMembers: 0}
             outageMs: 30000
             unreadyMs: 60000
             waived: []

@@ -942,7 +942,7 @@ graph:
           pods: {namespace: orrery-ethereum, selector: {app.kubernetes.io/instance: ethereum, app.kubernetes.io/name: custom}}
           recovery:
             limitMs: 1024000
-            normal: {blockGapMs: 0, catchUpMs: 0, lostTransactions: 0, operationGapMs: 0, restarts: 0, stuckMembers: 0}
+            normal: {blockGapMs: 0, boundsOneGap: true, catchUpMs: 0, lostTransactions: 0, operationGapMs: 0, restarts: 0, stuckMembers: 0}
             outageMs: 240000
             unreadyMs: 180000
             waived: []

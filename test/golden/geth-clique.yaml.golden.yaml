@@ -652,7 +652,7 @@ graph:
           pods: {namespace: orrery-geth-clique, selector: {app.kubernetes.io/instance: geth-clique, app.kubernetes.io/name: custom}}
           recovery:
             limitMs: 785000
-            normal: {blockGapMs: 0, catchUpMs: 0, lostTransactions: 0, operationGapMs: 0, restarts: 0, stuckMembers: 0}
+            normal: {blockGapMs: 0, boundsOneGap: true, catchUpMs: 0, lostTransactions: 0, operationGapMs: 0, restarts: 0, stuckMembers: 0}
             outageMs: 90000
             unreadyMs: 60000
             waived: []

@@ -581,7 +581,7 @@ graph:
           pods: {namespace: orrery-geth-hard-fork, selector: {app.kubernetes.io/instance: geth-hard-fork, app.kubernetes.io/name: custom}}
           recovery:
             limitMs: 895000
-            normal: {blockGapMs: 0, catchUpMs: 0, lostTransactions: 0, operationGapMs: 0, restarts: 0, stuckMembers: 0}
+            normal: {blockGapMs: 0, boundsOneGap: true, catchUpMs: 0, lostTransactions: 0, operationGapMs: 0, restarts: 0, stuckMembers: 0}
             outageMs: 90000
             unreadyMs: 60000
             waived: []

@@ -579,7 +579,7 @@ graph:
           pods: {namespace: orrery-geth-split, selector: {app.kubernetes.io/instance: geth-split, app.kubernetes.io/name: custom}}
           recovery:
             limitMs: 815000
-            normal: {blockGapMs: 0, catchUpMs: 0, lostTransactions: 0, operationGapMs: 0, restarts: 0, stuckMembers: 0}
+            normal: {blockGapMs: 0, boundsOneGap: true, catchUpMs: 0, lostTransactions: 0, operationGapMs: 0, restarts: 0, stuckMembers: 0}
             outageMs: 90000
             unreadyMs: 60000
             waived: []

@@ -693,7 +693,7 @@ graph:
           pods: {namespace: orrery-litecoin, selector: {app.kubernetes.io/instance: litecoin, app.kubernetes.io/name: custom}}
           recovery:
             limitMs: 738000
-            normal: {blockGapMs: 0, catchUpMs: 0, lostTransactions: 0, operationGapMs: 0, restarts: 0, stuckMembers: 0}
+            normal: {blockGapMs: 0, boundsOneGap: true, catchUpMs: 0, lostTransactions: 0, operationGapMs: 0, restarts: 0, stuckMembers: 0}
             outageMs: 65000
             unreadyMs: 60000
             waived: []

@@ -448,7 +448,7 @@ graph:
           pods: {namespace: orrery-mesh, selector: {app.kubernetes.io/instance: mesh, app.kubernetes.io/name: mesh}}
           recovery:
             limitMs: 470000
-            normal: {blockGapMs: 0, catchUpMs: 0, lostTransactions: 0, operationGapMs: 0, restarts: 0, stuckMembers: 0}
+            normal: {blockGapMs: 0, boundsOneGap: true, catchUpMs: 0, lostTransactions: 0, operationGapMs: 0, restarts: 0, stuckMembers: 0}
             outageMs: 30000
             unreadyMs: 60000
             waived: []

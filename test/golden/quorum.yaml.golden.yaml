@@ -725,7 +725,7 @@ graph:
           pods: {namespace: orrery-quorum, selector: {app.kubernetes.io/instance: quorum, app.kubernetes.io/name: quorum}}
           recovery:
             limitMs: 680000
-            normal: {blockGapMs: 0, catchUpMs: 0, lostTransactions: 0, operationGapMs: 0, restarts: 0, stuckMembers: 0}
+            normal: {blockGapMs: 0, boundsOneGap: true, catchUpMs: 0, lostTransactions: 0, operationGapMs: 0, restarts: 0, stuckMembers: 0}
             outageMs: 75000
             unreadyMs: 60000
             waived: []

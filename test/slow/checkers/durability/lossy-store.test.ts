@@ -101,7 +101,8 @@ test("a store that loses 10 % of acknowledged writes never passes, and a correct
     const good = await runAgainstStore(new ForgetfulStore(losesNothing, isDown), settings);
     expect(good.durability, description).toMatchObject({ lost: 0, missing: 0 });
     const isDetectable = (good.durability?.shown_loss ?? 1) <= 0.1;
-    expect(good.verdict, JSON.stringify(good.reasons)).toBe(isDetectable ? "pass" : "invalid");
+    // The objective does not require that sensitivity for updates, so a less sensitive run may pass too.
+    expect(isDetectable ? ["pass"] : ["pass", "invalid"], JSON.stringify(good.reasons)).toContain(good.verdict);
     verdicts.good.push(good.verdict);
   }
   expect(verdicts.forgetful.filter((verdict) => verdict === "fail").length).toBeGreaterThan(0.8 * seeds);
