@@ -24,11 +24,12 @@ export function operationOutcomes(observed: RecoveryObservations, context: Servi
       some.map((one) => subjectOf(one, context)),
       timeline,
     );
+  const declining = decliningPods(series, timeline);
   return [...Map.groupBy(series, ({ operation }) => operation).values()].flatMap((own) => {
     const whole = own.find(({ pod, account }) => (pod ?? account) === undefined);
     if (whole === undefined || hasNeverWorked(whole, timeline)) return [];
     const pods = seriesOfPods(whole, own, targetsEndpoints, context);
-    const needed = neededPods(pods, timeline);
+    const needed = neededPods(pods, declining, timeline);
     const atPods = judge(pods).sort(bySeverity);
     // An earlier version did not steer its load, so a pod without a success proves nothing.
     if (!timeline.continuesLoad) return [...judge([whole]), ...atPods.filter(({ state }) => state === "held")];
@@ -107,12 +108,20 @@ function seriesOfPods(
   });
 }
 
+/** Returns the pods that were asked for some operation early in the start, and did not serve it in the start. */
+function decliningPods(all: readonly OperationSeries[], timeline: Timeline): number[] {
+  const middleMs = timeline.loadFromMs + limits.windowMs / 2;
+  const isDeclined = (start: Second[]) => totalOf(start).good === 0 && (start[0]?.dueMs ?? never) < middleMs;
+  return all.filter((series) => isDeclined(atStart(series, timeline))).flatMap(({ pod }) => pod ?? []);
+}
+
 /** Returns the number of pods that must serve an operation. Some may decline it by their role, as followers do. */
-function neededPods(pods: readonly OperationSeries[], timeline: Timeline): number {
+function neededPods(pods: readonly OperationSeries[], declining: readonly number[], timeline: Timeline): number {
   const starts = pods.map((series) => atStart(series, timeline));
   const serving = starts.map(totalOf).filter(({ good }) => good > 0);
   const middleMs = timeline.loadFromMs + limits.windowMs / 2;
-  const isDeclined = starts.some((start) => totalOf(start).good === 0 && (start[0]?.dueMs ?? never) < middleMs);
+  // A rare operation may first reach such a pod after the start.
+  const isDeclined = pods.some(({ pod = -1, seconds }) => declining.includes(pod) && seconds[0]?.good === 0);
   const prefersOnePod = serving.length === 1 && totalOf(serving).good >= limits.repeats;
   const early = totalOf(starts.flat().filter(({ dueMs }) => dueMs < middleMs));
   const isOftenDeclined = early.bad >= Math.max(limits.repeats, (1 - limits.keptShare) * (early.good + early.bad));
