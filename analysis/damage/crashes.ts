@@ -26,7 +26,7 @@ export const slownessPattern =
 const startupPattern =
   /resol[uv]|no such host|unknown ?host|lookup|\bdns\b|gaierror|getaddrinfo|ENOTFOUND|EAI_|unreachable|no route|in ?use|\block(ed)?\b/i;
 
-/** Returns true if an exit shows a defect, however soon it follows a restart. */
+/** Returns true if an exit shows a defect, however soon it follows a restart or a pause. */
 const isPanic = ({ exitCode, line }: Crash): boolean =>
   defectExitCodes.includes(exitCode) ||
   (line?.severity === "panic" && !slownessPattern.test(line.text) && !startupPattern.test(line.text));
@@ -65,7 +65,7 @@ export async function readCrashes(folder: string, spec: RunSpec, conductor: Cond
   return searches
     .map(({ exit, finder }) => ({ ...exit, line: exit.exitCode === killedExitCode ? undefined : finder.line }))
     .map((crash) => ({ ...crash, isCounted: crash.isCounted || isPanic(crash) }))
-    .filter(({ isCounted, isBeforeReady }) => isCounted || !isBeforeReady)
+    .filter(({ isCounted, needsPanic }) => isCounted || !needsPanic)
     .sort((one, other) => crashTimeOf(one) - crashTimeOf(other));
 }
 

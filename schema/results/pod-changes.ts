@@ -68,15 +68,18 @@ export interface CrashExit extends Readonly<PodRecord["ends"][number]> {
   readonly previousExitAtMs: number;
   /** False if `restarts` tolerates the exit, because it came during the restart after a fault. */
   readonly isCounted: boolean;
-  /** True if the pod became ready for the first time after the exit. A program may exit until its name resolves. */
-  readonly isBeforeReady: boolean;
+  /**
+   * True if the exit is a crash only with a panic. A new pod may exit until its name resolves, and Kubernetes may stop a
+   * paused container.
+   */
+  readonly needsPanic: boolean;
   /** True if the pod was ready when it was last seen, or was replaced. */
   readonly hasRecovered: boolean;
   /** The fault or upgrade from which the pod was still starting. */
   readonly restart?: { readonly fault: FaultEvidence; readonly stoppedAtMs: number };
 }
 
-/** Returns the exits that count as `restarts`, and the tolerated exits of a replacement pod. */
+/** Returns the exits that count as `restarts`, and the tolerated exits of a replaced or paused pod. */
 export function crashExits({ conductor }: ConductorRecord): CrashExit[] {
   const { members, faults, upgradesBeforeLoad = [] } = conductor;
   const all = [...upgradesBeforeLoad, ...faults];
@@ -92,15 +95,16 @@ export function crashExits({ conductor }: ConductorRecord): CrashExit[] {
     );
     return ends.flatMap((end, index) => {
       const causes = faults.filter((fault) => exitsCausedBy(fault, record).includes(end));
-      if (causes.some((fault) => fault !== restart?.fault) || lostContainerReasons.includes(end.reason)) return [];
+      const others = causes.filter((fault) => fault !== restart?.fault);
+      if (others.some(({ kind }) => kind !== "pause") || lostContainerReasons.includes(end.reason)) return [];
       const previous = ends.slice(0, index).findLast(({ container }) => container === end.container);
-      const isStarting = causes.length > 0 || end.atMs <= (readyAtMs ?? Infinity) + faultExitGraceMs;
+      const isStarting = causes.length > others.length || end.atMs <= (readyAtMs ?? Infinity) + faultExitGraceMs;
       return {
         ...end,
         pod,
         previousExitAtMs: previous?.atMs ?? restart?.stoppedAtMs ?? -Infinity,
         isCounted: causes.length === 0,
-        isBeforeReady: causes.length > 0 && end.atMs < (readyAtMs ?? 0),
+        needsPanic: others.length > 0 || (causes.length > 0 && end.atMs < (readyAtMs ?? 0)),
         hasRecovered: isReadyPod(record) || record.goneAtMs !== null,
         ...(restart !== undefined && isStarting && { restart }),
       };
