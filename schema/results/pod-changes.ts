@@ -96,7 +96,7 @@ export function crashExits({ conductor }: ConductorRecord): CrashExit[] {
     return ends.flatMap((end, index) => {
       const causes = faults.filter((fault) => exitsCausedBy(fault, record).includes(end));
       const others = causes.filter((fault) => fault !== restart?.fault);
-      if (others.some(({ kind }) => kind !== "pause") || lostContainerReasons.includes(end.reason)) return [];
+      if (!others.every(suspendsProgram) || lostContainerReasons.includes(end.reason)) return [];
       const previous = ends.slice(0, index).findLast(({ container }) => container === end.container);
       const isStarting = causes.length > others.length || end.atMs <= (readyAtMs ?? Infinity) + faultExitGraceMs;
       return {
@@ -110,6 +110,12 @@ export function crashExits({ conductor }: ConductorRecord): CrashExit[] {
       };
     });
   });
+}
+
+/** Returns true if a fault stops a program without ending it. */
+function suspendsProgram({ kind }: FaultEvidence): boolean {
+  const { isAway = false, isReplaced, erases } = faultTraits[kind];
+  return isAway && !isReplaced && erases === undefined;
 }
 
 /** Omits the deletion and the exits that belong to a second start, because the property `upgrade` judges them. */
