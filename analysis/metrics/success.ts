@@ -2,14 +2,13 @@ import type { Objective } from "../../schema/objectives/objectives.ts";
 import { minSuccessRatio } from "../../schema/objectives/sample-requirements.ts";
 import type { ObjectiveResult } from "../../schema/results/summary.ts";
 import { endOfFault, startOfFault } from "../../schema/run/spec.ts";
+import { memberRecoveryMs } from "../../schema/run/time-limits.ts";
 import type { MeasuredRun } from "../measured-run.ts";
 import { formatCount, formatRatio, plural } from "../report/format.ts";
 import { forEachOperation } from "../results/events.ts";
 
 /** Failures are stated from this number and this share of an operation, which leaves its p95 without a value. */
 const manyFailures = { count: 3, share: 0.05 };
-/** Failures within this time after a fault are part of the recovery. */
-const recoveryMs = 15_000;
 
 /**
  * Returns the operations that mostly failed without an objective that allows it. Such an objective is on the success
@@ -59,9 +58,9 @@ export function describeFailedOperations({
 }: Pick<MeasuredRun, "conductor" | "workers" | "totals">): string[] {
   const disturbances = conductor.faults.flatMap((fault) => {
     const fromMs = startOfFault(fault);
-    return fromMs === null ? [] : { fromMs, toMs: (endOfFault(fault) ?? Infinity) + recoveryMs };
+    return fromMs === null ? [] : { fromMs, toMs: (endOfFault(fault) ?? Infinity) + memberRecoveryMs };
   });
-  const when = disturbances.length === 0 ? "" : ` outside the faults and the ${recoveryMs / 1000} s after each`;
+  const when = disturbances.length === 0 ? "" : ` outside the faults and the ${memberRecoveryMs / 1000} s after each`;
   return [...totals].flatMap(([name, total]) => {
     if (total.failed < manyFailures.count) return [];
     let count = 0;

@@ -80,8 +80,8 @@ const isExpected = ({ possible }: ExpectedKey, value: Value): boolean =>
 /**
  * Reads written keys back and compares them with the expected values. Each key is read from every member, or from a
  * rotating sample of members in a large network. Keys that a member lacks or fails to return are reread until all
- * responding members have them or time runs out. Keys that no member returns count as unread and do not affect the result. Keys that were not
- * reached in time are omitted.
+ * responding members have them or time runs out. Keys that no member returns count as unread and do not affect the
+ * result. Keys that were not reached in time are omitted.
  *
  * @returns the result, and the reasons why keys could not be read
  */
