@@ -14,6 +14,7 @@ import { findCaveats } from "./caveats.ts";
 import { lacksEvidence, runCheckers, toCheckerResult, withViolations } from "./checkers/run-checkers.ts";
 import { clockDriftMs } from "./checks/clock.ts";
 import { connectorExceptionWarnings } from "./checks/connector-exceptions.ts";
+import { connectorFailures } from "./checks/connector-program.ts";
 import { reportValidity, runValidityChecks } from "./checks/validity.ts";
 import { certainCrashesOf } from "./damage/certain-crashes.ts";
 import { readCrashes } from "./damage/crashes.ts";
@@ -96,6 +97,7 @@ async function measureRun(data: RunData): Promise<CompleteRun | null> {
   if (startAtMs === null || conductor.endedInWarmUp !== undefined || workers.length !== spec.workers) {
     return null;
   }
+  if (connectorFailures(data).length > 0) return null;
   const measureFromMs = startAtMs + spec.phases.warmupMs;
   const crashes = await readCrashes(data.folder, spec, conductor);
   const measured = {

@@ -55,8 +55,8 @@ export const commandGroups: Readonly<Record<string, Readonly<Record<string, stri
     "init [options] <experiment...>": "create an experiment's stack and root secret for the pulumi CLI",
     "env [options]": 'print environment variables for the pulumi CLI: eval "$(npx orrery env)"',
     "ci <command>": "run experiments in a CI job, and preview what a pull request changes",
-    "conformance [options] <system> <url>":
-      "test the operations of a system or an experiment file against a running server",
+    "conformance [options] <system> [url]":
+      "test an experiment's requests and connector, or a server against a system's API",
     "schema [options]": "print the JSON Schema of experiments, including systems from orrery.config.ts",
     "crd [options]": "print CRDs for Keramik's Network and Simulation (validation only, no controller)",
   },

@@ -18,10 +18,11 @@ export function exampleGroups(): [heading: string, names: string[]][] {
   const headingOf = (name: string): string => {
     const text = readExample(`${name}.yaml`);
     if (isStudy(text)) return "Studies";
+    if (name.startsWith("connector-")) return "Connectors";
     return /^ {2}chain\b/m.test(text) ? "Chains" : "Built-in systems and other networks";
   };
   const groups = Object.groupBy(exampleNames, headingOf);
-  return ["Chains", "Studies", "Built-in systems and other networks"].map((heading) => [
+  return ["Chains", "Connectors", "Studies", "Built-in systems and other networks"].map((heading) => [
     heading,
     groups[heading] ?? [],
   ]);
@@ -47,7 +48,13 @@ export function exampleCopy(file: string): ExampleCopy {
 
 /** Variants of an example share included files, so an included file that already exists is kept. */
 function experimentCopy(experiment: string): ExampleCopy {
-  const included = [...readExample(experiment).matchAll(/!file ([\w./-]+)/g)].map(([, file = ""]) => file);
+  const named = (pattern: RegExp) => [...readExample(experiment).matchAll(pattern)].map(([, path = ""]) => path);
+  const ofPrograms = [...new Set(named(/\.\/(connectors\/[\w-]+)/g))].flatMap((folder) =>
+    readdirSync(examplePath(folder), { withFileTypes: true }).flatMap((one) =>
+      one.isFile() ? `${folder}/${one.name}` : [],
+    ),
+  );
+  const included = [...named(/!file ([\w./-]+)/g), ...ofPrograms];
   const missing = included.filter((file) => !existsSync(file));
   const reused = included.filter((file) => existsSync(file) && readFileSync(file, "utf8") !== readExample(file));
   const files = new Map([

@@ -1,3 +1,4 @@
+import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import type { Resizable } from "../schema/actions/membership-api.ts";
 import type { ExperimentOf } from "../schema/experiment.ts";
@@ -48,14 +49,27 @@ export interface NetworkHandle {
   readonly credentials?: pulumi.Output<string>;
   /** The name of the ConfigMap with the connector, if the driver image does not include one for the system. */
   readonly connector?: pulumi.Output<string>;
+  /** What a user's connector adds to the pods of the drivers and the conductor. It needs the resources in `ready`. */
+  readonly connectorPod?: ConnectorPod;
   /** The ports that the drivers and the conductor connect to, for NetworkPolicies. */
   readonly servicePorts: readonly number[];
+  /** The UDP ports that they may send to. */
+  readonly udpServicePorts?: readonly number[];
   /** A database pod that the drivers connect to in addition to the members, for NetworkPolicies. */
   readonly database?: { readonly selector: Readonly<Record<string, string>>; readonly port: number };
   /** The pods that Prometheus scrapes. */
   readonly scrapeTargets: readonly ScrapeTarget[];
   /** The resources to wait for. When they are ready, the network can serve requests. */
   readonly ready: readonly pulumi.Resource[];
+}
+
+/** Additions to a pod that runs the driver image. The mounts and variables are for its main container. */
+export interface ConnectorPod {
+  readonly initContainers: readonly k8s.types.input.core.v1.Container[];
+  readonly volumes: readonly k8s.types.input.core.v1.Volume[];
+  readonly imagePullSecrets: readonly k8s.types.input.core.v1.LocalObjectReference[];
+  readonly volumeMounts: readonly k8s.types.input.core.v1.VolumeMount[];
+  readonly env: readonly k8s.types.input.core.v1.EnvVar[];
 }
 
 /**

@@ -1,7 +1,7 @@
 import { cp, lstat, mkdir, readdir, realpath, stat, symlink } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { fileInputError, messageOf } from "../schema/errors.ts";
-import { type Assembly, goProgramName } from "../schema/images/assembled-image.ts";
+import { type Assembly, goProgramName, isGoFolder } from "../schema/images/assembled-image.ts";
 import { run } from "../toolchain/exec.ts";
 import { ifMissing } from "../toolchain/files.ts";
 import { unpackPackages } from "../toolchain/install/packages.ts";
@@ -12,6 +12,9 @@ import { npmBuildScript, withNode } from "./npm-programs.ts";
 
 /** The script that builds a Go program, relative to the project. */
 export const goInstallScript = "images/go-install.sh";
+
+/** The folder of a build context that has the folder of a local Go program. */
+export const goSourceFolder = "go-source";
 
 /** The folder of a build context that has the files of `image.files`. */
 export const userFilesFolder = "local";
@@ -43,8 +46,15 @@ export function assembledRecipe(assembly: Assembly) {
   const packages = packagesOf(assembly);
   const root = "root-of-image";
   const local = Object.entries(files).map(([path, from], index) => ({ path, from, to: `${userFilesFolder}/${index}` }));
-  const goArguments = [go, `/${root}/usr/local/bin`, ...(cgo ? ["cgo"] : []), ...modules];
-  const compile = `COPY ${goInstallScript} /\nRUN sh /go-install.sh ${goArguments.join(" ")}`;
+  const source = go !== undefined && isGoFolder(go) ? `/${goSourceFolder}/${basename(go)}` : undefined;
+  const goArguments = [
+    source === undefined ? go : `'${source}'`,
+    `/${root}/usr/local/bin`,
+    ...(cgo ? ["cgo"] : []),
+    ...modules,
+  ];
+  const copySource = source === undefined ? "" : `COPY ${goSourceFolder} /${goSourceFolder}\n`;
+  const compile = `${copySource}COPY ${goInstallScript} /\nRUN sh /go-install.sh ${goArguments.join(" ")}`;
   return {
     description: "programs and files that an experiment names",
     buildFile: "assembled.Containerfile",
@@ -99,7 +109,7 @@ export async function placeBusybox(root: string, { home, signal }: ImageBuildCon
  *
  * @throws InputError if the path cannot be read
  */
-export async function hashUserFiles(source: string): Promise<string> {
+export async function hashUserFiles(source: string, field = "network.image.files"): Promise<string> {
   try {
     const path = await realpath(source);
     const info = await stat(path);
@@ -108,6 +118,6 @@ export async function hashUserFiles(source: string): Promise<string> {
     return await hashFiles(dirname(path), [basename(path)]);
   } catch (error) {
     const fix = "Paths are relative to the experiment's folder. If a build produces the file, run that build first.";
-    throw fileInputError("network.image.files", `${source} cannot be added to the image: ${messageOf(error)}.`, fix);
+    throw fileInputError(field, `${source} cannot be added to the image: ${messageOf(error)}.`, fix);
   }
 }

@@ -1,5 +1,6 @@
 #!/bin/sh
 # Usage: go-install.sh <package>@<version> <folder> [cgo] [<module>@<version>...]
+#        go-install.sh <absolute path of a module> <folder> [cgo]
 # Builds a program into the folder, in Docker or on this machine, and prints each package that is compiled. Errors go to
 # stderr. Without cgo, the program is static. The modules replace the versions that the program requires.
 set -eu
@@ -29,8 +30,10 @@ copy_libraries() {
   done
 }
 
-try_install() {
-  { go install -ldflags "$ldflags" "$@" && touch "$work/installed"; } 2>&1 | tee "$work/log"
+try_go() {
+  command=$1
+  shift
+  { go "$command" -ldflags "$ldflags" "$@" && touch "$work/installed"; } 2>&1 | tee "$work/log"
   [ -e "$work/installed" ]
 }
 
@@ -49,9 +52,15 @@ find_module() {
   echo "$path@${program#*@}"
 }
 
-if [ $# -gt 0 ]; then
+if [ "${program#/}" != "$program" ]; then
+  cd "$program"
+  export GOWORK=off
+  try_go build -o "$GOBIN/${program##*/}" . || fail_with_messages
+  copy_libraries
+  exit
+elif [ $# -gt 0 ]; then
   module=$(find_module)
-elif try_install "$program"; then
+elif try_go install "$program"; then
   copy_libraries
   exit
 elif grep -q 'loading deprecation for' log; then
@@ -75,7 +84,7 @@ while read -r replaced folder version; do
 done <../folders
 for dependency in "$@"; do go mod edit -dropreplace "${dependency%@*}"; done
 [ $# -eq 0 ] || go get "$@"
-try_install -mod=mod "${program%@*}" || fail_with_messages
+try_go install -mod=mod "${program%@*}" || fail_with_messages
 for dependency in "$@"; do
   go version -m "$GOBIN" | awk '$1 == "dep" { print $2 }' | grep -Fqx "${dependency%@*}" && continue
   echo "${dependency%@*} is not a module that the program uses. Check its path, or remove it from the list." >&2

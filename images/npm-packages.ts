@@ -1,4 +1,4 @@
-import { readdir, readFile } from "node:fs/promises";
+import { readdir, readFile, realpath } from "node:fs/promises";
 import { isBuiltin } from "node:module";
 import { dirname, join } from "node:path";
 import { z } from "zod";
@@ -27,9 +27,10 @@ interface PackageDependency {
 
 const manifestSchema = z.object({
   name: z.string(),
-  version: z.string(),
+  version: z.string().default("0.0.0"), // A package of a workspace may have no version.
   dependencies: z.record(z.string(), z.string()).default({}),
   optionalDependencies: z.record(z.string(), z.string()).default({}),
+  peerDependencies: z.record(z.string(), z.string()).default({}),
 });
 
 /**
@@ -43,16 +44,26 @@ const manifestSchema = z.object({
  */
 export async function packagesImportedBy(root: string, folders: readonly string[]): Promise<InstalledPackage[]> {
   const names = await Promise.all(folders.map((folder) => importedPackages(join(root, folder))));
+  return await installedPackages(root, [...new Set(names.flatMap((some) => [...some]))]);
+}
+
+/**
+ * Returns the packages that a program in `root` gets for these names, with their transitive dependencies.
+ *
+ * @param isComplete Whether to include optional and peer dependencies if they are installed
+ * @throws Error if a required package is not installed
+ */
+export async function installedPackages(
+  root: string,
+  names: readonly string[],
+  isComplete = false,
+): Promise<InstalledPackage[]> {
   const found = new Map<string, InstalledPackage>();
-  let needs: PackageDependency[] = [...new Set(names.flatMap((some) => [...some]))].map((name) => ({
-    name,
-    optional: false,
-    from: root,
-  }));
+  let needs: PackageDependency[] = names.map((name) => ({ name, optional: false, from: root }));
   // Resolve breadth-first, so that a package's direct dependencies are placed before a deeper dependency can shadow
   // them.
   while (needs.length > 0)
-    needs = (await Promise.all(needs.map(resolveDependency))).flatMap((one) => addPackage(one, found));
+    needs = (await Promise.all(needs.map(resolveDependency))).flatMap((one) => addPackage(one, found, isComplete));
   return [...found.values()].sort((a, b) => (a.place < b.place ? -1 : 1));
 }
 
@@ -60,6 +71,7 @@ export async function packagesImportedBy(root: string, folders: readonly string[
 function addPackage(
   located: ResolvedDependency | undefined,
   found: Map<string, InstalledPackage>,
+  isComplete: boolean,
 ): PackageDependency[] {
   if (located === undefined) return [];
   const { need, folder, manifest } = located;
@@ -69,9 +81,12 @@ function addPackage(
   if (visible?.folder === folder) return [];
   const place = (visible === undefined ? need.name : lookupPathsOf(need)[0]) as string;
   found.set(place, { name: manifest.name, version: manifest.version, folder, place });
-  return Object.keys(manifest.dependencies).map((name) => {
-    return { name, optional: name in manifest.optionalDependencies, from: folder, place };
-  });
+  const { dependencies, optionalDependencies, peerDependencies } = manifest;
+  return Object.keys({ ...dependencies, ...(isComplete && { ...optionalDependencies, ...peerDependencies }) }).map(
+    (name) => {
+      return { name, optional: name in optionalDependencies || !(name in dependencies), from: folder, place };
+    },
+  );
 }
 
 /** Returns the paths at which Node.js searches for a dependency, nearest first. */
@@ -97,7 +112,9 @@ async function resolveDependency(need: PackageDependency): Promise<ResolvedDepen
       if (error.code === "ENOENT" || error.code === "ENOTDIR") return undefined;
       throw error;
     });
-    if (text !== undefined) return { need, folder, manifest: manifestSchema.parse(JSON.parse(text)) };
+    // Node.js resolves the dependencies of a linked package from the link's target, which pnpm relies on.
+    if (text !== undefined)
+      return { need, folder: await realpath(folder), manifest: manifestSchema.parse(JSON.parse(text)) };
     if (above !== dirname(above)) continue;
     if (need.optional) return undefined;
     throw new Error(`The package ${need.name}, which ${need.from} needs, is not installed. Run \`npm install\`.`);
@@ -123,12 +140,12 @@ export function packageNames(text: string): string[] {
     /^\s*(?:import|export)\s(?!type\s)[^;]*?from\s+"([^"]+)"|^import\s+"([^"]+)"|\bimport\("([^"]+)"\)/gm,
   );
   const specifiers = [...statements].map((match) => match[1] ?? match[2] ?? match[3] ?? "");
-  return specifiers
-    .filter((specifier) => !specifier.startsWith(".") && !isBuiltin(specifier))
-    .map((specifier) =>
-      specifier
-        .split("/")
-        .slice(0, specifier.startsWith("@") ? 2 : 1)
-        .join("/"),
-    );
+  return specifiers.filter((specifier) => !specifier.startsWith(".") && !isBuiltin(specifier)).map(packageNameOf);
 }
+
+/** Returns the package that an import such as `@scope/name/file.js` refers to. */
+export const packageNameOf = (specifier: string): string =>
+  specifier
+    .split("/")
+    .slice(0, specifier.startsWith("@") ? 2 : 1)
+    .join("/");

@@ -4,6 +4,7 @@ import { cp, mkdir, readdir, readlink, realpath, stat, symlink } from "node:fs/p
 import { createRequire } from "node:module";
 import { basename, dirname, join } from "node:path";
 import { pipeline } from "node:stream/promises";
+import { isGoFolder } from "../schema/images/assembled-image.ts";
 import { ifMissing } from "../toolchain/files.ts";
 import { runGoInstall } from "../toolchain/install/go-build.ts";
 import { alternativesScript, unpackedName, unpackPackages } from "../toolchain/install/packages.ts";
@@ -11,9 +12,10 @@ import { sourceRoot } from "../toolchain/source-root.ts";
 import { projectSourceFolders, type ToolSpec } from "../toolchain/tool-spec.ts";
 import { tools } from "../toolchain/versions.ts";
 import type { ImageBuildContext } from "./archive.ts";
-import { goInstallScript, hashUserFiles, placeBusybox } from "./assembled.ts";
+import { goInstallScript, goSourceFolder, hashUserFiles, placeBusybox } from "./assembled.ts";
 import { cargoBuild } from "./cargo.ts";
 import { dockerCondaOverrides, placeConda } from "./conda.ts";
+import { copyModule, moduleFingerprint } from "./connector-module.ts";
 import { packagesImportedBy } from "./npm-packages.ts";
 import { buildNpmPrograms, defaultNodeVersion, downloadNpmPrograms, npmBuildScript } from "./npm-programs.ts";
 import { copyNpmProject, projectFingerprint } from "./npm-project.ts";
@@ -62,8 +64,11 @@ export async function partFingerprint(part: ImagePart): Promise<string> {
       return await hashUserFiles(part.from);
     case "go": {
       const script = await hashTree(join(sourceRoot, goInstallScript));
-      return [part.program, ...(part.cgo ? ["cgo"] : []), ...(part.modules ?? []), script].join(" ");
+      const program = isGoFolder(part.program) ? await hashUserFiles(part.program, "image.go") : part.program;
+      return [program, ...(part.cgo ? ["cgo"] : []), ...(part.modules ?? []), script].join(" ");
     }
+    case "connector":
+      return await moduleFingerprint(part);
     case "conda":
       return part.packages.join(" ");
     case "busybox":
@@ -101,6 +106,8 @@ export async function addPartToContext(part: ImagePart, folder: string, context:
     case "local":
     case "npm":
       return await copyPart(part, to);
+    case "connector":
+      return await copyModule(part, to);
     case "go":
       return await runGoInstall(join(sourceRoot, goInstallScript), part, to, context);
     case "npm-programs":
@@ -143,7 +150,14 @@ export async function addPartSourcesToContext(part: ImagePart, folder: string, w
       return await copyPart(part, join(folder, part.to));
     case "conda":
       return await placeConda(part.packages, join(folder, part.to), work, dockerCondaOverrides);
+    case "connector":
+      return await copyModule(part, join(folder, part.to));
     case "go":
+      if (isGoFolder(part.program))
+        await copyPart(
+          { kind: "local", from: part.program, to: "" },
+          join(folder, goSourceFolder, basename(part.program)),
+        );
       return await cp(join(sourceRoot, goInstallScript), join(folder, goInstallScript));
     case "tool":
     case "cargo":

@@ -4,7 +4,7 @@ import { Enums, Models, Serialize, Spec } from "@cyclonedx/cyclonedx-library";
 import { PackageURL } from "packageurl-js";
 import { z } from "zod";
 import { EnvironmentError } from "../schema/errors.ts";
-import { splitNpmPackage } from "../schema/images/assembled-image.ts";
+import { isGoFolder, splitNpmPackage } from "../schema/images/assembled-image.ts";
 import { type ExecOptions, missingProgramHandler, run } from "../toolchain/exec.ts";
 import { distribution, unpackedPackages, unpackPackages } from "../toolchain/install/packages.ts";
 import { rustUser } from "../toolchain/rust-user.ts";
@@ -13,6 +13,7 @@ import { locateTool } from "../toolchain/toolchain.ts";
 import { type ToolName, tools } from "../toolchain/versions.ts";
 import type { ImageBuildContext } from "./archive.ts";
 import type { BuiltImage } from "./archives.ts";
+import { resolveModule } from "./connector-module.ts";
 import { packagesImportedBy } from "./npm-packages.ts";
 import { nodePackage } from "./parts.ts";
 import { type ImageName, type ImagePart, recipeOf } from "./table.ts";
@@ -72,7 +73,12 @@ async function partComponents(part: ImagePart, context: ImageBuildContext): Prom
     case "files":
     case "local":
       return [];
+    case "connector":
+      return (await resolveModule(part.module)).packages.map(({ name, version }) =>
+        npmComponent(name, version, undefined),
+      );
     case "go": {
+      if (isGoFolder(part.program)) return [];
       const [name = "", version = ""] = part.program.split("@");
       return [{ type: "golang", name, version }];
     }

@@ -1,6 +1,7 @@
 import { EnvironmentError } from "../schema/errors.ts";
 import { type AssembledImage, assemblyOf, isAssembledImage } from "../schema/images/assembled-image.ts";
 import { type FolderImage, folderOf, isFolderImage } from "../schema/images/folder-image.ts";
+import { type ModuleSources, moduleFolder, moduleSourcesOf } from "../schema/images/module-image.ts";
 import { isPackagesImage, type PackagesImage, packagesIn } from "../schema/images/packages-image.ts";
 import type { GoProgram } from "../toolchain/install/go-build.ts";
 import { distribution } from "../toolchain/install/packages.ts";
@@ -22,7 +23,9 @@ export type ImagePart =
   | { readonly kind: "files"; readonly from: string; readonly to: string }
   /** A user's file or folder, given by its absolute path. */
   | { readonly kind: "local"; readonly from: string; readonly to: string }
-  /** A program from the Go module proxy; `to` is its folder. */
+  /** A user's connector module with its files and packages. */
+  | ({ readonly kind: "connector"; readonly to: string } & ModuleSources)
+  /** A program from the Go module proxy or a local folder; `to` is its folder in the image. */
   | ({ readonly kind: "go"; readonly to: string } & GoProgram)
   /** Node.js and packages from npm, each as `<name>@<version>`; `to` is copied to the root of the image. */
   | { readonly kind: "npm-programs"; readonly packages: readonly string[]; readonly to: string }
@@ -337,6 +340,11 @@ export function recipeOf(name: ImageName): ImageSpec {
     return { description: `built from ${context}`, buildFile: findDockerfile(context), parts: [], context };
   }
   if (isAssembledImage(name)) {
+    const sources = moduleSourcesOf(name);
+    if (sources !== undefined) {
+      const parts = [...images.driver.parts, { kind: "connector", ...sources, to: moduleFolder.slice(1) } as const];
+      return { ...images.driver, description: `the connector ${sources.module}`, parts };
+    }
     const assembly = assemblyOf(name);
     if (assembly !== undefined) return assembledRecipe(assembly);
     throw new EnvironmentError(`Only the experiment that describes ${name} can build it.`, passExperimentFileHint);

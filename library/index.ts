@@ -27,6 +27,7 @@ export {
 export type { Comparison } from "../schema/results/comparison.ts";
 export type { Summary } from "../schema/results/summary.ts";
 export type {
+  ConnectorContext,
   CustomClient,
   CustomConnector,
   CustomMember,

@@ -9,6 +9,7 @@ import { registerBuiltInCheckers } from "../checkers/index.ts";
 import { registerBuiltInPresets } from "../presets/index.ts";
 import { OrreryHome } from "../toolchain/home.ts";
 import { resolveTools } from "../toolchain/toolchain.ts";
+import { compareConnector } from "./benchmark-connector.ts";
 import { compareDrivers } from "./benchmark-driver.ts";
 import { benchmarkLongRun } from "./benchmark-report.ts";
 import { benchmarkVerdicts } from "./benchmark-verdicts.ts";
@@ -117,6 +118,7 @@ async function timeSteps(): Promise<void> {
 const parts: Readonly<Record<string, () => Promise<string>>> = {
   kv: benchmarkKv,
   driver: compareDrivers,
+  connector: compareConnector,
   report: benchmarkLongRun,
 };
 

@@ -118,6 +118,18 @@ export const suites = {
       "checkers/linearizability",
     ],
   },
+  /** Connector programs in three languages, and their failures. */
+  connectors: {
+    level: "ci",
+    onlyIfChanged: true,
+    include: e2e("connectors"),
+    setup: ["cluster"],
+    covers: [
+      "examples/{connector-*,neo.yaml,connectors/*/,setup/etcd-tls.sh}",
+      "workloads/{core/program,custom/{connector-client,serve-module,deployed-conformance}.ts}",
+      "{components/custom/connector-pod,images/connector-module}.ts",
+    ],
+  },
   /** Blockchains that are described in the experiment file, and the chain checker. */
   chain: {
     level: "ci",

@@ -5,8 +5,10 @@ import { log } from "../nodes/shared/log.ts";
 import { resizableSchema } from "../schema/actions/membership-api.ts";
 import { messageOf } from "../schema/errors.ts";
 import { exitCodes } from "../schema/exit-codes.ts";
+import { conformancePath } from "../schema/run/conformance-api.ts";
 import { savePath } from "../schema/saved/api.ts";
 import { inClusterAccess, type KubernetesAccess } from "./conductor/api-server.ts";
+import { createConformanceRoute } from "./conductor/conformance-route.ts";
 import { Kubernetes } from "./conductor/kubernetes.ts";
 import { MembershipController } from "./conductor/membership.ts";
 import { Runs } from "./conductor/runs.ts";
@@ -64,6 +66,7 @@ async function main(): Promise<void> {
   const hostname = environment.ORRERY_HTTP_HOST;
   const app = createServer({ runs, members, runKey, kubernetes, now, joinPollMs: 20_000 });
   app.route(savePath, createSaveRoutes(runKey, startStopLease(kubernetes, namespace)));
+  app.route(conformancePath, createConformanceRoute(runKey));
   const server = serve(
     { fetch: app.fetch, port: environment.ORRERY_HTTP_PORT, ...(hostname && { hostname }) },
     ({ port }) => log("info", "the conductor is listening", { port, namespace }),

@@ -12,6 +12,12 @@ export const reasons = {
     collect: "Run the experiment again.",
     separate: "The folder has files of several runs. Run the experiment again, and copy no files between run folders.",
   },
+  connector: {
+    title: "Did the connector program work throughout the run?",
+    conform: "`orrery conformance <experiment>` tests it without load.",
+    relieve:
+      "Raise network.connector.cpuLimit, add workers (workload.workers) or lower the rate, and let no call block the others.",
+  },
   workers: {
     title: "Did every worker take part from start to end?",
     makeRoom: "Free enough cluster capacity for all workers, or lower workload.workers.",

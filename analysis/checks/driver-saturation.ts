@@ -81,39 +81,69 @@ function sendDelaysMs(worker: WorkerData): Float64Array {
   return late.all;
 }
 
-/**
- * Checks how much of the latency a worker caused itself, by sending late or, in the closed model, by processing
- * responses late. This delay can only increase latency. If the objectives are met anyway, the run stays valid with a
- * warning. If one is missed, the delay may be the cause, so the run is invalid. A delay of more than half the median
- * latency always invalidates the run, because the driver did not offer the configured load.
- */
+/** Checks the delay that a worker caused by sending late or, in the closed model, by processing responses late. */
 function checkDriverDelay(worker: WorkerData, lateByMs: Float64Array, run: CompleteRun, found: CheckFindings): void {
+  const delay =
+    run.spec.arrival.kind === "open"
+      ? {
+          ms: byPercentile((name) => nearestRank(lateByMs, quantiles[name]) ?? 0),
+          limitMs: validityThresholds.latenessMs,
+          text: `worker ${worker.index} sent operations late by`,
+        }
+      : {
+          ms: atAllPercentiles(worker.result.health.eventLoopDelayMs),
+          limitMs: validityThresholds.eventLoopDelayMs,
+          text: `worker ${worker.index} noticed answers late by up to`,
+        };
+  checkOwnDelay(worker, { ...delay, source: "driver", fix: relieve }, run, found);
+}
+
+/** Fills in the percentiles that were not recorded with the next higher one. */
+export const atAllPercentiles = ({ p50, p99, max }: Record<"p50" | "p99" | "max", number>): OwnDelay["ms"] => ({
+  p50,
+  p90: p99,
+  p95: p99,
+  p99,
+  p999: max,
+  max,
+});
+
+/** A delay that the load generator adds to the latency of a worker's operations. */
+interface OwnDelay {
+  readonly ms: Record<PercentileName, number>;
+  /** A delay up to this limit is never reported. */
+  readonly limitMs: number;
+  /** The start of a sentence that ends with the delay. */
+  readonly text: string;
+  readonly source: string;
+  readonly fix: string;
+}
+
+/**
+ * Checks how much of the latency a worker caused itself. This delay can only increase latency. If the objectives are met
+ * anyway, the run stays valid with a warning. If one is missed, the delay may be the cause, so the run is invalid. A delay of
+ * more than half the median latency always invalidates the run, because the driver did not offer the configured load.
+ */
+export function checkOwnDelay(worker: WorkerData, delay: OwnDelay, run: CompleteRun, found: CheckFindings): void {
   const operations = Object.values(worker.result.operations);
   const latency = percentilesMs(mergeHistograms(operations.map((operation) => operation.latency)));
   if (latency === null) {
     return;
   }
-  const isOpen = run.spec.arrival.kind === "open";
-  const { p50, p99, max } = worker.result.health.eventLoopDelayMs;
-  // Only p50, p99 and the maximum of the event loop delay are known, so the other percentiles use the next higher one.
-  const delayMs = isOpen
-    ? byPercentile((name) => nearestRank(lateByMs, quantiles[name]) ?? 0)
-    : { p50, p90: p99, p95: p99, p99, p999: max, max };
-  const limitMs = isOpen ? validityThresholds.latenessMs : validityThresholds.eventLoopDelayMs;
-  const what = isOpen ? "sent operations late by" : "noticed answers late by up to";
+  const { ms: delayMs, limitMs, text, source, fix } = delay;
   const share = (percentile: PercentileName): string =>
-    `worker ${worker.index} ${what} ${formatMs(delayMs[percentile])} (${percentile}), of a ${percentile} latency of ${formatMs(latency[percentile])}`;
+    `${text} ${formatMs(delayMs[percentile])} (${percentile}), of a ${percentile} latency of ${formatMs(latency[percentile])}`;
   const excessive = (percentile: PercentileName): boolean =>
     delayMs[percentile] > limitMs && delayMs[percentile] > validityThresholds.maxOwnShare * latency[percentile];
   const blamed = missedPercentiles(run).filter(({ percentile }) => excessive(percentile));
   if (excessive("p50")) {
-    found.failure(`${share("p50")}.`, relieve, "machine");
+    found.failure(`${share("p50")}.`, fix, "machine");
   } else if (blamed.length > 0) {
     for (const { metric, percentile } of blamed) {
-      found.failure(`the objective on ${metric} is missed, but ${share(percentile)}.`, relieve, "machine");
+      found.failure(`the objective on ${metric} is missed, but ${share(percentile)}.`, fix, "machine");
     }
   } else if (excessive("p99")) {
-    found.warning(`${share("p99")}: the driver causes more of that tail latency than the network.`, relieve, "machine");
+    found.warning(`${share("p99")}: the ${source} causes more of that tail latency than the network.`, fix, "machine");
   }
 }
 

@@ -8,6 +8,7 @@ import type { ValidityFailure, VerdictDecision } from "../verdict.ts";
 import { CheckFindings, type ValidityCheck } from "./check.ts";
 import { reasons } from "./check-texts.ts";
 import { clockCheck } from "./clock.ts";
+import { checkConnectorPrograms, connectorFailures } from "./connector-program.ts";
 import { cpuStarvationCheck } from "./cpu-starvation.ts";
 import { eventConsistencyCheck, failoverCheck, sampleSizeCheck } from "./data-consistency.ts";
 import { blamingDowntime } from "./downtime.ts";
@@ -59,8 +60,16 @@ export function runValidityChecks(data: RunData, whole: CompleteRun | null): Che
   const protocol = spec === null || conductor === null ? null : { spec, conductor, experiment, environment };
   // A run that ended in the warm-up never reached its faults or link changes, so their absence is not a finding.
   const isApplicable = (name: string): boolean => conductor?.endedInWarmUp === undefined || name === "members";
+  const connector = runCheck(
+    { name: "connector", title: reasons.connector.title },
+    (_, found) => checkConnectorPrograms(data, whole, found),
+    protocol,
+  );
+  // A failed connector ends the run, so the other checks would report only its consequences.
+  if (connectorFailures(data).length > 0) return [checkCompleteness(data), connector];
   return [
     checkCompleteness(data),
+    ...(connector.isSkipped ? [] : [connector]),
     ...executionChecks.map(([name, check]) =>
       runCheck({ name, title: reasons[name].title }, check, isApplicable(name) ? protocol : null),
     ),

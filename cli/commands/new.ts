@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { appendFile, mkdir, readFile, writeFile } from "node:fs/promises";
-import { dirname, join, relative, resolve } from "node:path";
+import { basename, dirname, join, relative, resolve } from "node:path";
 import { Command, Help } from "commander";
 import { z } from "zod";
 import { allowGit, lacksGitSetting } from "../../ci/git-dependency.ts";
@@ -95,7 +95,11 @@ export const command = new Command()
       console.info(`orrery.yml runs ${tested.join(", ")}`);
       for (const problem of await runnerProblems(project)) console.warn(problem);
     }
-    const install = isNew ? "npm install && " : "";
+    // A connector can have packages of its own.
+    const packages = written.filter((file) => basename(file) === "package.json" && resolve(file) !== manifest);
+    const install = [...(isNew ? [""] : []), ...packages.map((file) => ` --prefix ${dirname(file)}`)]
+      .map((flags) => `npm install${flags} && `)
+      .join("");
     for (const file of reused) console.info(`${experiment} uses your existing ${file}, which was not overwritten`);
     const next = options.pulumi === true ? await pulumiSteps(install) : nextSteps(experiment, install);
     console.result(`written: ${written.join(", ")}\n${next}`, written);

@@ -14,6 +14,7 @@ import type { ProgramPlace } from "../network-component.ts";
 import type { NetworkArgs, NetworkHandle, ScrapeTarget } from "../network-handle.ts";
 import { networkProgram } from "../network-program.ts";
 import { createJobsAfterStart } from "./after-start.ts";
+import { connectorPodOf } from "./connector-pod.ts";
 import {
   type ContainerPlan,
   type CustomNetworkSection,
@@ -115,10 +116,11 @@ export class CustomNetwork extends pulumi.ComponentResource {
     const tcpPorts = tcp(...numbers("ports"));
     const udpPorts = udp(...numbers("udpPorts"));
     const network = pods(program.selector);
+    const udpCallers = experiment.network.connector === undefined ? [] : callers.map(pods);
     const traffic = program.allow("traffic", {
       ingress: [
         { from: [network, ...callers.map(pods), ipRange(target.apiServerCidr)], ports: tcpPorts },
-        ...(udpPorts.length === 0 ? [] : [{ from: [network], ports: udpPorts }]),
+        ...(udpPorts.length === 0 ? [] : [{ from: [network, ...udpCallers], ports: udpPorts }]),
       ],
       egress: [toDns, { to: [network], ports: [...tcpPorts, ...udpPorts] }],
     });
@@ -130,13 +132,16 @@ export class CustomNetwork extends pulumi.ComponentResource {
 
     const memberPorts = Object.values(members.ports);
     const ofGroups = planGroupEndpoints(experiment, groups);
+    const connectorPod = connectorPodOf(experiment.network, references, target);
     this.handle = {
       system: "custom",
       namespace: namespace.created,
       endpoints: withStableAddresses([...endpointsOf(members, experiment.network), ...ofGroups.endpoints], addresses),
       ...(accounts && { credentials: accounts.credentials.metadata.name }),
+      ...(connectorPod && { connectorPod }),
       podSelector: program.selector,
       servicePorts: [...memberPorts, ...new Set(ofGroups.ports.filter((port) => !memberPorts.includes(port)))],
+      ...(udpCallers.length > 0 && { udpServicePorts: [...numbers("udpPorts")] }),
       scrapeTargets: groups.flatMap((group) => scrapeTargetsOf(program, group)),
       ready: [...sets, ...started, ...jobs],
     };

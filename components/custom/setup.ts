@@ -38,6 +38,8 @@ export const startedConfigMapName = "members-started";
 
 const paths = { archive: "/run/orrery/archive", started: "/run/orrery/started" };
 
+const archiveVolume = { name: "archive", projected: { sources: setupSecrets.map((name) => ({ secret: { name } })) } };
+
 /** The inputs of a Job that runs the user's commands. */
 export interface JobParts {
   /** Returns the members' pod with other variables. */
@@ -185,17 +187,29 @@ export function withStartContainer(
   };
   const volumes = [...pod.volumes, { name: "started", configMap: { name: startedConfigMapName, optional: true } }];
   if (setup === undefined) return { ...pod, volumes, initContainers: [start, ...pod.initContainers] };
-  const archive = { name: "archive", projected: { sources: setupSecrets.map((name) => ({ secret: { name } })) } };
   const withResult = (container: UserContainer): UserContainer => ({
     ...container,
     volumeMounts: [...container.volumeMounts, { ...setupResult.mount, readOnly: true }],
   });
   return {
     ...pod,
-    volumes: [...volumes, archive, setupResult.volume],
+    volumes: [...volumes, archiveVolume, setupResult.volume],
     initContainers: [start, ...pod.initContainers.map(withResult)],
     container: withResult(pod.container),
     further: pod.further.map(withResult),
+  };
+}
+
+/** Returns the parts that give a pod outside the network the shared files of the setup result, and no private ones. */
+export function sharedSetupFiles(target: ClusterTarget) {
+  const unpack = {
+    ...ownContainer("start", { services: {}, setup: { archive: paths.archive } }, target),
+    volumeMounts: [...readOnlyMounts({ archive: paths.archive }), setupResult.mount],
+  };
+  return {
+    initContainers: [unpack],
+    volumes: [archiveVolume, setupResult.volume],
+    volumeMounts: [{ ...setupResult.mount, readOnly: true }],
   };
 }
 

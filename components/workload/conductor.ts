@@ -12,12 +12,10 @@ import type { NamespaceHandle } from "../kubernetes/namespace.ts";
 import { ipRange, type PodTraffic, pods, tcp, toApiServer, toDns } from "../kubernetes/network-policy.ts";
 import {
   claimSpec,
-  containerOf,
   containerPorts,
   httpProbes,
   nodeNameVariable,
   podNameVariable,
-  podOf,
   readOnlyMounts,
   resources,
   secretVolume,
@@ -26,7 +24,7 @@ import {
 import { Program } from "../kubernetes/program.ts";
 import { conductorName, conductorPort, credentialsPath } from "../names.ts";
 import type { NetworkHandle, ScrapeTarget } from "../network-handle.ts";
-import { driverVolumes } from "./packaged-connector.ts";
+import { type DriverContainer, driverPodOf, driverVolumes, toNetwork } from "./driver-pod.ts";
 
 export interface ConductorArgs {
   /** The name of the experiment, which is used as the instance label. */
@@ -107,7 +105,7 @@ export class Conductor extends pulumi.ComponentResource {
       { parent: this },
     );
     this.account = account.metadata.name;
-    const { podSelector, servicePorts, resizable } = args.network;
+    const { resizable } = args.network;
     const rules = [
       ...faultRules,
       ...(resizable === undefined ? [] : scalingRules(resizable)),
@@ -150,7 +148,7 @@ export class Conductor extends pulumi.ComponentResource {
       ingress: [{ from: [pods(driverSelector(args.experiment)), ipRange(apiServerCidr)], ports: tcp(conductorPort) }],
       egress: [toDns, ...toApiServer(args.target)],
     });
-    this.allow("to-network", [{ to: [pods(podSelector)], ports: tcp(...servicePorts) }]);
+    this.allow("to-network", [toNetwork(args.network)]);
     const credentials = args.proposes === true ? args.network.credentials : undefined;
     this.ready = program.deployment(
       "deployment",
@@ -158,20 +156,26 @@ export class Conductor extends pulumi.ComponentResource {
       {
         replicas: 1,
         strategy: { type: "Recreate" }, // Only one pod at a time can use the volume.
-        pod: podOf({
-          serviceAccountName: this.account,
-          automountServiceAccountToken: true,
-          terminationGracePeriodSeconds: 5,
-          containers: [container(args, credentials !== undefined)],
-          volumes: [
-            { name: "results", persistentVolumeClaim: { claimName: volume.metadata.name } },
-            secretVolume("key", secret.metadata.name),
-            ...(credentials === undefined ? [] : [secretVolume("credentials", credentials)]),
-            ...driverVolumes(args.network).volumes,
-          ],
-        }),
+        pod: driverPodOf(
+          {
+            serviceAccountName: this.account,
+            automountServiceAccountToken: true,
+            terminationGracePeriodSeconds: 5,
+            container: container(args, credentials !== undefined),
+            volumes: [
+              { name: "results", persistentVolumeClaim: { claimName: volume.metadata.name } },
+              secretVolume("key", secret.metadata.name),
+              ...(credentials === undefined ? [] : [secretVolume("credentials", credentials)]),
+              ...driverVolumes(args.network).volumes,
+            ],
+          },
+          args.network,
+        ),
       },
-      { dependsOn: [binding, policy, nodeRights].flat(), ...replacedOnChange },
+      {
+        dependsOn: [binding, policy, nodeRights, args.network.connectorPod ? args.network.ready : []].flat(),
+        ...replacedOnChange,
+      },
     );
     this.scrapeTarget = {
       selector: program.selector,
@@ -261,29 +265,28 @@ function conductorResources(members: number) {
 const container = (
   { target, namespace, members, network }: ConductorArgs,
   hasCredentials: boolean,
-): k8s.types.input.core.v1.Container =>
-  containerOf({
-    name: conductorName,
-    image: target.images("driver"),
-    args: ["workloads/conductor.ts"],
-    env: [
-      ...variables({
-        ORRERY_DATA_DIR: dataPath,
-        ORRERY_RUN_KEY_FILE: `${keyPath}/run-key`,
-        ORRERY_NAMESPACE: namespace.name,
-        ORRERY_HTTP_PORT: String(conductorPort),
-        ...(hasCredentials && { ORRERY_CREDENTIALS: credentialsPath }),
-        ...(network.resizable === undefined ? {} : { ORRERY_MEMBERS: JSON.stringify(network.resizable) }),
-      }),
-      podNameVariable("POD_NAME"),
-      nodeNameVariable("NODE_NAME"),
-    ],
-    ports: containerPorts({ http: conductorPort }),
-    resources: conductorResources(members),
-    ...httpProbes,
-    volumeMounts: [
-      { name: "results", mountPath: dataPath },
-      ...readOnlyMounts({ key: keyPath, ...(hasCredentials && { credentials: credentialsPath }) }),
-      ...driverVolumes(network).volumeMounts,
-    ],
-  });
+): DriverContainer => ({
+  name: conductorName,
+  image: target.images("driver"),
+  args: ["workloads/conductor.ts"],
+  env: [
+    ...variables({
+      ORRERY_DATA_DIR: dataPath,
+      ORRERY_RUN_KEY_FILE: `${keyPath}/run-key`,
+      ORRERY_NAMESPACE: namespace.name,
+      ORRERY_HTTP_PORT: String(conductorPort),
+      ...(hasCredentials && { ORRERY_CREDENTIALS: credentialsPath }),
+      ...(network.resizable === undefined ? {} : { ORRERY_MEMBERS: JSON.stringify(network.resizable) }),
+    }),
+    podNameVariable("POD_NAME"),
+    nodeNameVariable("NODE_NAME"),
+  ],
+  ports: containerPorts({ http: conductorPort }),
+  resources: conductorResources(members),
+  ...httpProbes,
+  volumeMounts: [
+    { name: "results", mountPath: dataPath },
+    ...readOnlyMounts({ key: keyPath, ...(hasCredentials && { credentials: credentialsPath }) }),
+    ...driverVolumes(network).volumeMounts,
+  ],
+});

@@ -5,7 +5,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import { InputError, messageOf } from "../../schema/errors.ts";
 import { bundleModule } from "../../schema/files/bundled-module.ts";
 import { labelsOf } from "../kubernetes/labels.ts";
-import type { NetworkArgs, NetworkHandle } from "../network-handle.ts";
+import type { NetworkArgs } from "../network-handle.ts";
 
 /** The maximum size of a bundled connector: the ConfigMap size limit, minus space for metadata. */
 const maxConnectorBytes = 1_000_000;
@@ -57,19 +57,4 @@ export function bundleConnector(connector: URL): string {
   if (bytes <= maxConnectorBytes) return code;
   const rule = `with all that it imports it has ${bytes} bytes; drivers are given ${maxConnectorBytes} at most.`;
   throw refuse(rule, "Import less, or smaller packages.");
-}
-
-/**
- * Returns the volumes and mounts of every pod that runs the driver image: a writable /tmp, and the connector if the
- * image lacks it.
- */
-export function driverVolumes({ connector, system }: NetworkHandle) {
-  const volumes = [{ name: "tmp", emptyDir: {} }];
-  const volumeMounts = [{ name: "tmp", mountPath: "/tmp" }];
-  if (connector === undefined) return { volumes, volumeMounts };
-  const name = "connector";
-  return {
-    volumes: [...volumes, { name, configMap: { name: connector } }],
-    volumeMounts: [...volumeMounts, { name, mountPath: `/app/workloads/${system}`, readOnly: true }],
-  };
 }

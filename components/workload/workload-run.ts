@@ -6,24 +6,16 @@ import type { ClusterTarget } from "../cluster-target.ts";
 import { ConfigError } from "../kubernetes/config-error.ts";
 import type { NamespaceHandle } from "../kubernetes/namespace.ts";
 import { networkPolicyOf, pods, tcp, toDns } from "../kubernetes/network-policy.ts";
-import {
-  containerOf,
-  nodeNameVariable,
-  podNameVariable,
-  podOf,
-  readOnlyMounts,
-  resources,
-  secretVolume,
-} from "../kubernetes/pod.ts";
+import { nodeNameVariable, podNameVariable, readOnlyMounts, resources, secretVolume } from "../kubernetes/pod.ts";
 import { Program } from "../kubernetes/program.ts";
 import { applyScheduling } from "../kubernetes/scheduling.ts";
 import { conductorPort, credentialsPath } from "../names.ts";
 import type { NetworkHandle } from "../network-handle.ts";
 import { type TelemetryHandle, telemetryVariables, toCollector } from "../telemetry.ts";
 import { type Conductor, conductorSelector } from "./conductor.ts";
+import { type DriverContainer, driverPodOf, driverVolumes, toNetwork } from "./driver-pod.ts";
 import type { FaultAgents, LinkFaultInjector } from "./fault-agents.ts";
 import { driverMemory } from "./memory.ts";
-import { driverVolumes } from "./packaged-connector.ts";
 import { allMembersDuringRun, planRun, type RunDeployment, runDeadlineSeconds } from "./run-spec.ts";
 
 export interface WorkloadRunArgs {
@@ -104,10 +96,10 @@ function workloadInputs(args: WorkloadRunArgs) {
   const owner = { instance: experiment.name, name: "driver", component: "workload" };
   const program = new Program({ name: "run", owner, run, namespace, opts: {} });
   const metadata = program.metadata(`run-${run}`);
-  const { podSelector, servicePorts, database } = args.network;
+  const { database } = args.network;
   const egress = [
     toDns,
-    { to: [pods(podSelector)], ports: tcp(...servicePorts) },
+    toNetwork(args.network),
     ...(database === undefined ? [] : [{ to: [pods(database.selector)], ports: tcp(database.port) }]),
     { to: [pods(conductorSelector(experiment.name))], ports: tcp(conductorPort) },
     ...toCollector(args.watching.telemetry),
@@ -186,17 +178,20 @@ function jobSpec(
 ): k8s.types.input.batch.v1.JobSpec {
   const { workers } = args.experiment.workload;
   const { credentials } = args.network;
-  const pod = podOf({
-    restartPolicy: "Never",
-    terminationGracePeriodSeconds: 30,
-    containers: [driverContainer(args)],
-    volumes: [
-      { name: "spec", configMap: { name: spec.metadata.name } },
-      secretVolume("token", token.metadata.name),
-      ...driverVolumes(args.network).volumes,
-      ...(credentials === undefined ? [] : [secretVolume("credentials", credentials)]),
-    ],
-  });
+  const pod = driverPodOf(
+    {
+      restartPolicy: "Never",
+      terminationGracePeriodSeconds: 30,
+      container: driverContainer(args),
+      volumes: [
+        { name: "spec", configMap: { name: spec.metadata.name } },
+        secretVolume("token", token.metadata.name),
+        ...driverVolumes(args.network).volumes,
+        ...(credentials === undefined ? [] : [secretVolume("credentials", credentials)]),
+      ],
+    },
+    args.network,
+  );
   return {
     completionMode: "Indexed",
     completions: workers,
@@ -207,10 +202,10 @@ function jobSpec(
   };
 }
 
-function driverContainer(args: WorkloadRunArgs): k8s.types.input.core.v1.Container {
+function driverContainer(args: WorkloadRunArgs): DriverContainer {
   const { credentials } = args.network;
   const memory = driverMemory(args.experiment);
-  return containerOf({
+  return {
     name: "driver",
     image: args.target.images("driver"),
     args: ["workloads/driver.ts"],
@@ -229,7 +224,7 @@ function driverContainer(args: WorkloadRunArgs): k8s.types.input.core.v1.Contain
       ...driverVolumes(args.network).volumeMounts,
       ...(credentials === undefined ? [] : readOnlyMounts({ credentials: credentialsPath })),
     ],
-  });
+  };
 }
 
 /** Raises the heap limit if needed. By default, Node.js uses at most half of the container's memory for its heap. */

@@ -1,8 +1,9 @@
 import { isUtf8 } from "node:buffer";
 import { lstatSync, readFileSync, readlinkSync, statSync } from "node:fs";
 import { dirname, isAbsolute, normalize, resolve } from "node:path";
-import { type Document, isMap, isPair, isScalar, type Pair, type Scalar, visit } from "yaml";
+import { type Document, isMap, isPair, isScalar, isSeq, type Pair, type Scalar, visit } from "yaml";
 import { fileInputError, InputError, messageOf } from "../errors.ts";
+import { isGoFolder } from "../images/assembled-image.ts";
 import { builtInSystems } from "../systems/index.ts";
 import { bundleModule, compressModule, importsOnlyBuiltins } from "./bundled-module.ts";
 import { rememberConnectorSource } from "./connector-sources.ts";
@@ -56,9 +57,10 @@ export function includeFiles(
       const path = resolve(dirname(file), String(node.value));
       const at = locate(node.range?.[0] ?? 0);
       isChanged = true;
-      const bytes = readIncluded(path, at);
+      const asProgram = `To run it with its packages as they are installed, write \`connector: {module: ${node.value}}\`.`;
+      const bytes = readIncluded(path, at, isModule ? asProgram : useImageHint);
       if (!isModule && !isUtf8(bytes)) return document.createNode({ base64: bytes.toString("base64") });
-      if (isModule && !connectors.has(path)) connectors.set(path, prepareConnectorModule(path, bytes, at));
+      if (isModule && !connectors.has(path)) connectors.set(path, prepareConnectorModule(path, bytes, at, asProgram));
       node.value = isModule ? connectors.get(path) : bytes.toString();
       // A block literal would lose carriage returns.
       node.type = bytes.includes("\r") ? "QUOTE_DOUBLE" : "BLOCK_LITERAL";
@@ -77,9 +79,17 @@ function localPathsIn({ key, value }: Pair, baseSystem: unknown): unknown[] {
     const system = value.get("system") ?? baseSystem;
     if (system !== undefined && !builtInSystems.some((name) => name === system)) return [];
     const sections = [value, ...valuesOf(value.get("groups", true))].filter(isMap);
-    return [value.get("from", true), ...sections.map((section) => section.getIn(["volume", "from"], true))];
+    const files = value.getIn(["connector", "files"], true);
+    return [
+      value.get("from", true),
+      ...sections.map((section) => section.getIn(["volume", "from"], true)),
+      value.getIn(["connector", "module"], true),
+      ...(isSeq(files) ? files.items : []),
+    ];
   }
-  return key.value === "image" ? [value.get("build", true), ...valuesOf(value.get("files", true))] : [];
+  if (key.value !== "image") return [];
+  const goFolders = isGoFolder(String(value.get("go"))) ? [value.get("go", true)] : [];
+  return [value.get("build", true), ...goFolders, ...valuesOf(value.get("files", true))];
 }
 
 const valuesOf = (node: unknown): unknown[] => (isMap(node) ? node.items.map(({ value }) => value) : []);
@@ -87,14 +97,14 @@ const valuesOf = (node: unknown): unknown[] => (isMap(node) ? node.items.map(({ 
 const useImageHint =
   "Put it into an image: `image: {files: {/path: ./file}}`, or `image: {build: ./folder}` with a Dockerfile.";
 
-function readIncluded(path: string, at: string): Buffer {
+function readIncluded(path: string, at: string, fixOfSize: string): Buffer {
   let bytes: Buffer;
   try {
     const found = statSync(path);
     if (found.isDirectory())
       throw fileInputError(at, `${path} is a folder; !file takes one file.`, `Name each file. ${useImageHint}`);
     if (!found.isFile()) throw fileInputError(at, `${path} is not a regular file.`, "Name a regular file.");
-    if (found.size > maxIncludedBytes) throw tooLargeError(path, found.size, at);
+    if (found.size > maxIncludedBytes) throw tooLargeError(path, found.size, at, fixOfSize);
     bytes = readFileSync(path);
   } catch (error) {
     if (error instanceof InputError) throw error;
@@ -105,32 +115,31 @@ function readIncluded(path: string, at: string): Buffer {
     throw fileInputError(at, rule, "Paths are relative to the experiment's folder.");
   }
   if (bytes.length <= maxIncludedBytes) return bytes;
-  throw tooLargeError(path, bytes.length, at);
+  throw tooLargeError(path, bytes.length, at, fixOfSize);
 }
 
-const tooLargeError = (path: string, bytes: number, at: string): InputError =>
-  fileInputError(at, `${path} has ${bytes} bytes; the limit for !file is ${maxIncludedBytes}.`, useImageHint);
+const tooLargeError = (path: string, bytes: number, at: string, fix: string): InputError =>
+  fileInputError(at, `${path} has ${bytes} bytes; the limit for !file is ${maxIncludedBytes}.`, fix);
 
 /** Returns the source of a connector module, bundled with its imports and compressed if necessary. */
-function prepareConnectorModule(path: string, bytes: Buffer, at: string): string {
+function prepareConnectorModule(path: string, bytes: Buffer, at: string, asProgram: string): string {
   try {
     const text = decodeText(bytes, path);
     const isBundled = !importsOnlyBuiltins(text) || text.length > maxModuleBytes;
-    const module = withinSizeLimit(isBundled ? bundleModule(path) : text, path, at);
+    const module = withinSizeLimit(isBundled ? bundleModule(path) : text, path, at, asProgram);
     rememberConnectorSource(module, { path, isBundled });
     return module;
   } catch (error) {
     if (error instanceof InputError) throw error;
-    const fix = "Fix its imports, or install the packages next to it.";
+    const fix = `Fix its imports, or install the packages next to it. ${asProgram}`;
     throw fileInputError(at, `cannot bundle ${path} for the drivers: ${messageOf(error)}.`, fix);
   }
 }
 
 /** Returns a module, compressed if it would otherwise exceed the size limit. */
-function withinSizeLimit(bundle: string, path: string, at: string): string {
+function withinSizeLimit(bundle: string, path: string, at: string, fix: string): string {
   if (bundle.length <= maxModuleBytes) return bundle;
   const size = Buffer.byteLength(bundle);
-  const fix = "Import fewer or smaller packages.";
   if (size > maxBundleBytes)
     throw fileInputError(at, `${path} has ${size} bytes with its imports; the limit is ${maxBundleBytes}.`, fix);
   const compressed = compressModule(bundle);

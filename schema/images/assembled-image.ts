@@ -7,13 +7,27 @@ import { type PackagesImage, packagesImage } from "./packages-image.ts";
 const packageName = z.string().regex(/^[a-z0-9]+([.-][a-z0-9]+)*$/, {
   error: "a package name consists of lower-case letters, digits, dots and dashes",
 });
+const publishedGoProgram =
+  /^[a-z0-9][a-z0-9.-]*(\/[\w~-]+(\.[\w~-]+)*)*@(v\d+\.\d+\.\d+(-[\w.-]+)?(\+incompatible)?|[0-9a-f]{12,40})$/;
+const goFolder = /^(\.{0,2}\/|\.{1,2}$)/;
+const goProgramRule =
+  "a Go program is a package path with an exact version or commit, such as example.com/cmd/node@v1.2.3";
 const goProgram = z
   .string()
   .max(300)
-  .regex(/^[a-z0-9][a-z0-9.-]*(\/[\w~-]+(\.[\w~-]+)*)*@(v\d+\.\d+\.\d+(-[\w.-]+)?(\+incompatible)?|[0-9a-f]{12,40})$/, {
-    error: "a Go program is a package path with an exact version or commit, such as example.com/cmd/node@v1.2.3",
-  })
+  .regex(publishedGoProgram, { error: goProgramRule })
   .meta({ examples: ["example.com/cmd/node@v1.2.3"] });
+const goProgramOrFolder = z
+  .string()
+  .max(4096)
+  .regex(new RegExp(`${publishedGoProgram.source}|${goFolder.source}`), {
+    error: `${goProgramRule}, or a folder, such as ./node`,
+  })
+  .meta({ examples: ["example.com/cmd/node@v1.2.3", "./connector"] });
+
+/** Returns true if `go` names a local folder instead of a published program. */
+export const isGoFolder = (program: string): boolean => goFolder.test(program);
+
 const condaPackage = z
   .string()
   .regex(/^[a-z0-9_][a-z0-9_.-]*=\d[\w.]*$/, {
@@ -43,11 +57,11 @@ export const assemblySchema = z
         examples: ["cometbft/cometbft:v0.38.21"],
       }),
     go: z
-      .union([goProgram, z.array(goProgram).min(1).max(20)])
+      .union([goProgramOrFolder, z.array(goProgram).min(1).max(20)])
       .optional()
       .meta({
         description:
-          "Go program to build, as `go install` does, into /usr/local/bin. In a list, the program comes first, and the other entries are modules that replace the versions that it requires.",
+          "Go program to build, as `go install` does, into /usr/local/bin. In a list, the program comes first, and the other entries are modules that replace the versions that it requires. A local folder with a `go.mod`, such as ./connector, gives a program with the folder's name.",
         examples: ["github.com/cometbft/cometbft/cmd/cometbft@v0.38.21"],
       }),
     cgo: z.boolean().optional().meta({
@@ -111,7 +125,9 @@ const assemblies = new Map<string, Assembly>();
 
 /** Registers an assembly and returns the name of its image. The name is the same in every checkout of a repository. */
 export function assembledImage(assembly: Assembly): AssembledImage | PackagesImage {
-  const { pull, go, cgo, npm, packages, conda, files = {} } = assembly;
+  const { pull, cgo, npm, packages, conda, files = {} } = assembly;
+  const folder = typeof assembly.go === "string" && isGoFolder(assembly.go) ? resolve(assembly.go) : undefined;
+  const go = folder ?? assembly.go;
   const sources = Object.keys(files)
     .sort()
     .map((path) => [path, resolve(files[path] ?? "")] as const);
@@ -119,7 +135,7 @@ export function assembledImage(assembly: Assembly): AssembledImage | PackagesIma
     return packagesImage(packages);
   const identity: unknown[] = [
     pull,
-    go,
+    folder === undefined ? go : repoRelativePath(folder),
     packages?.toSorted(),
     sources.map(([path, from]) => [path, repoRelativePath(from)]),
   ];
@@ -132,7 +148,7 @@ export function assembledImage(assembly: Assembly): AssembledImage | PackagesIma
   const word = imageNameSlug(program === undefined ? otherName : goProgramName(program));
   const name =
     `custom__${word}-${createHash("sha256").update(JSON.stringify(identity)).digest("hex").slice(0, 8)}` as const;
-  assemblies.set(name, { ...assembly, files: Object.fromEntries(sources) });
+  assemblies.set(name, { ...assembly, ...(folder !== undefined && { go }), files: Object.fromEntries(sources) });
   return name;
 }
 
@@ -148,4 +164,5 @@ export function splitNpmPackage(written: string): { name: string; version: strin
 }
 
 /** Returns the name that `go install` gives a program: the last element of its path that is not a major version. */
-export const goProgramName = (program: string): string => basename(program.replace(/(\/v([2-9]|[1-9]\d+))?@.*/, ""));
+export const goProgramName = (program: string): string =>
+  basename(isGoFolder(program) ? program : program.replace(/(\/v([2-9]|[1-9]\d+))?@.*/, ""));

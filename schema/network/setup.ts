@@ -75,8 +75,8 @@ export interface AwaitStep {
 export interface StartStep {
   /** The number of pods behind each headless Service, by domain name. */
   readonly services: Readonly<Record<string, number>>;
-  /** A file that exists once all pods have been ready. */
-  readonly startedFile: string;
+  /** A file that exists once all pods have been ready. Without it, the pod waits for no other. */
+  readonly startedFile?: string;
   readonly setup?: {
     /** The folder with the Secrets. */
     readonly archive: string;

@@ -4,6 +4,7 @@ import { watchedPodsSchema } from "../network/member-pods.ts";
 import { phaseNames } from "../run/conductor-api.ts";
 import { faultEvidenceSchema } from "../run/spec.ts";
 import { connectorExceptionSchema } from "./connector-exceptions.ts";
+import { connectorReportSchema } from "./connector-program.ts";
 import { failureGroupSchema } from "./failures.ts";
 import { memorySeriesSchema } from "./memory.ts";
 import { replayEvidenceSchema } from "./replay.ts";
@@ -238,6 +239,8 @@ export const workerResultSchema = z.strictObject({
   operations: z.record(z.string(), operationResultSchema),
   /** The uncaught exceptions of `network.connector`. Absent if there were none. */
   connectorExceptions: z.array(connectorExceptionSchema).optional(),
+  /** Present if `network.connector` is a program. */
+  connector: connectorReportSchema.optional(),
   /** The health of the driver during the measure phase. */
   health: z.strictObject({
     eventLoopDelayMs: z.strictObject({ p50: z.number(), p99: z.number(), max: z.number() }),
@@ -394,5 +397,7 @@ export const conductorResultSchema = z.strictObject({
   endedInWarmUp: z.string().optional(),
   /** The uncaught exceptions of `network.connector`. Absent if there were none. */
   connectorExceptions: z.array(connectorExceptionSchema).optional(),
+  /** Present if `network.connector` is a program. */
+  connector: connectorReportSchema.optional(),
 });
 export type ConductorResult = z.output<typeof conductorResultSchema>;

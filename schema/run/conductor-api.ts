@@ -81,6 +81,8 @@ export const progressSchema = z.strictObject({
     .optional(),
   /** A checker has seen a violation that no objective can allow. */
   violation: z.literal(true).optional(),
+  /** The worker's connector program has failed, so the run is invalid. */
+  connectorFailed: z.literal(true).optional(),
 });
 export type Progress = z.output<typeof progressSchema>;
 

@@ -1,5 +1,6 @@
 import { collectFindings, orMore, type ValidationFinding } from "../advice/fixes.ts";
 import { linkProbesContainer, podShell } from "../run/spec.ts";
+import { type ConnectorSections, connectorProgramOf } from "./connector-program.ts";
 import { fileSizeProblems, fileWarnings } from "./custom-files.ts";
 import { cpuLimitOf, type FurtherContainer, type PodSection } from "./custom-pods.ts";
 import { programTextWarnings } from "./custom-program-warnings.ts";
@@ -12,7 +13,7 @@ export const memberGroup = "member";
 export type GroupSection = PodSection & Pick<FurtherContainer, "image">;
 
 /** The parts of a `network` section that describe pods. */
-export interface PodSections extends GroupSection {
+export interface PodSections extends GroupSection, ConnectorSections {
   readonly groups: Readonly<Record<string, GroupSection>>;
   readonly pullSecret?: string | undefined;
 }
@@ -64,19 +65,20 @@ export const podPortsOf = ({ ports, containers = {} }: Pick<PodSection, "ports" 
 export const containerImagesIn = (network: PodSections): FurtherContainer["image"][] =>
   [...containersIn(network), ...groupsIn(network).flatMap(([, { init = [] }]) => init)].map(({ image }) => image);
 
-/** Returns the Secrets that the containers' variables read, each with its required key. */
+/** Returns the Secrets that the variables of the containers and the connector read, each with its required key. */
 export const variableSecretsIn = (network: PodSections): NeededSecret[] =>
-  containersIn(network).flatMap(({ place, env }) =>
-    Object.entries(env).flatMap(([name, value]) =>
-      typeof value === "string" || value === null
-        ? []
-        : {
-            setting: `${place}.env.${name}`.slice("network.".length),
-            path: value.secret,
-            holds: `a value under the key ${value.key}`,
-            isUsable: (data) => Object.hasOwn(data, value.key),
-          },
-    ),
+  [...containersIn(network), { place: "network.connector", env: connectorProgramOf(network)?.env ?? {} }].flatMap(
+    ({ place, env }) =>
+      Object.entries(env).flatMap(([name, value]) =>
+        typeof value === "string" || value === null
+          ? []
+          : {
+              setting: `${place}.env.${name}`.slice("network.".length),
+              path: value.secret,
+              holds: `a value under the key ${value.key}`,
+              isUsable: (data) => Object.hasOwn(data, value.key),
+            },
+      ),
   );
 
 /** Returns all Secrets that must exist before the pods can start. */

@@ -17,6 +17,7 @@ interface Section extends PodSection {
   readonly groups: Readonly<Record<string, GroupSection>>;
   readonly operations: Readonly<Record<string, Operation>>;
   readonly chain?: ChainSection | undefined;
+  readonly connector?: unknown;
 }
 
 /**
@@ -28,6 +29,12 @@ export function requestPortsOf(group: PodSection, members: PodSection): Record<s
   const [name = ""] = Object.keys(portsFor("TCP", podPortsOf(members)));
   const port = ports[name];
   return port === undefined ? ports : { [name]: port, ...ports };
+}
+
+/** Returns the field with a pod's UDP ports for its client settings. Only a connector can use these ports. */
+export function connectorUdpPorts(pod: Pick<PodSection, "ports" | "containers">, connector: unknown) {
+  const udpPorts = portsFor("UDP", podPortsOf(pod));
+  return connector === undefined || Object.keys(udpPorts).length === 0 ? {} : { udpPorts };
 }
 
 /** Returns the requests that read the chain of a group's pods, or undefined if the group does not follow the chain. */
@@ -55,6 +62,7 @@ export const podGroupsOf = (section: Section): PodGroup[] =>
     cpuLimit: Math.max(...containersOf(group, name).map(cpuLimitOf)),
     client: {
       ports: requestPortsOf(group, section),
+      ...connectorUdpPorts(group, section.connector),
       ready: group.ready && { ...group.ready, port: group.ready.port ?? Object.keys(portsFor("TCP", group.ports))[0] },
       chain: chainOf(group, section),
     },

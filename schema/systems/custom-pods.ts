@@ -79,10 +79,9 @@ export const programFields = {
     }),
 };
 
-export const environment = z.record(
-  z.string().regex(/^[A-Za-z_][A-Za-z0-9_]*$/),
-  z.union([podText, secretValue, z.null()]),
-);
+export const variableName = z.string().regex(/^[A-Za-z_][A-Za-z0-9_]*$/);
+
+export const environment = z.record(variableName, z.union([podText, secretValue, z.null()]));
 
 /** A TCP port, or a UDP port such as `30303/udp`. */
 const port = z.union([

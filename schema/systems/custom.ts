@@ -6,8 +6,15 @@ import { networkLinks } from "../links/profiles.ts";
 import { maxMemberPods } from "../network/member-pods.ts";
 import { weightsSchema } from "../network/validators.ts";
 import { presetNamed } from "../presets/registry.ts";
+import { protocolVersion } from "../run/connector-protocol.ts";
 import { savedNetworkField } from "../saved/fields.ts";
 import { valueSizeSchema } from "../workload/value-sizes.ts";
+import {
+  connectorImageName,
+  connectorProblems,
+  connectorProgramOf,
+  connectorProgramSchema,
+} from "./connector-program.ts";
 import { chainRequestsIn, groupChainSchema } from "./custom-chain.ts";
 import { createChainSchema, presetProblems } from "./custom-chain-section.ts";
 import {
@@ -21,7 +28,7 @@ import {
   neededSecretsIn,
   podPortsOf,
 } from "./custom-containers.ts";
-import { groupProblems, groupRequestsIn, podGroupsOf, readDestinationsOf } from "./custom-groups.ts";
+import { connectorUdpPorts, groupProblems, groupRequestsIn, podGroupsOf, readDestinationsOf } from "./custom-groups.ts";
 import { customLayout } from "./custom-layout.ts";
 import { builtImageName, cpuLimitOf, environment, image, podFields, portsFor, programFields } from "./custom-pods.ts";
 import { accountProblems, presetClientOf, presetOf, presetOperationsIn } from "./custom-preset.ts";
@@ -99,10 +106,16 @@ export const createNetworkSchema = () =>
         examples: [{ get: "/status", leader: "json.isLeader" }],
       }),
       chain: createChainSchema().optional(),
-      connector: z.string().min(1).optional().meta({
-        description:
-          "Source of a JavaScript or TypeScript module that calls members over their own protocol. `connector: !file redis.ts` reads it from a file relative to the experiment. See docs/guides/custom.md for its interface.",
-      }),
+      connector: z
+        .union([z.string().min(1), connectorProgramSchema], {
+          error:
+            "a connector is a module, !file redis.ts, a module with its packages and files, {module: ./sdk.ts}, or a program, {image: {go: ./connector}, command: [connector]}",
+        })
+        .optional()
+        .meta({
+          description:
+            "Client that calls members over their own protocol: the source of a JavaScript or TypeScript module, which `connector: !file redis.ts` reads from a file relative to the experiment, or a program. See docs/guides/connectors.md.",
+        }),
       operations: z
         .record(operationName, operationSchema)
         .default({})
@@ -225,9 +238,10 @@ export const custom = defineSystem({
   client: ({ operations, ports, containers, ready, role, connector, chain, groups, prepare }) => ({
     operations,
     ports: portsFor("TCP", podPortsOf({ ports, containers })),
+    ...connectorUdpPorts({ ports, containers }, connector),
     ready,
     role,
-    connector,
+    connector: typeof connector === "object" ? { protocol: protocolVersion } : connector,
     ...(prepare && { prepare }),
     ...(chain && {
       chain: {
@@ -266,17 +280,20 @@ export const custom = defineSystem({
     const { preset, settings = {} } = presetOf(section.chain) ?? {};
     return [...neededSecretsIn(section), ...(preset?.secrets?.(settings) ?? [])];
   },
-  images: (section) => [
-    ...new Set(
-      [...containerImagesIn(section), ...setupImagesIn(section)].flatMap((one) =>
-        typeof one === "object" ? [builtImageName(one)] : [],
-      ),
-    ),
-  ],
+  images: (section) => {
+    const ofPods = [...containerImagesIn(section), ...setupImagesIn(section)];
+    const program = connectorProgramOf(section);
+    const names = [
+      ...ofPods.map((one) => (typeof one === "object" ? builtImageName(one) : undefined)),
+      program && connectorImageName(program),
+    ];
+    return [...new Set(names.flatMap((name) => name ?? []))];
+  },
   problems: (section) => [
     ...operationProblems(section),
     ...portProblems(section),
     ...callProblems(section),
+    ...connectorProblems(section),
     ...transactionProblems(section),
     ...presetProblems(section.chain),
     ...twinProblems(section),

@@ -17,10 +17,12 @@ async function rendered(file: string, name?: string): Promise<{ readonly name: s
   expect(warnings).toEqual([]);
   const { network } = experiment;
   // Replaces a large connector with a placeholder, to keep bundled library code out of the golden file.
-  if (network.system === "custom" && (network.connector?.length ?? 0) > 20_000) network.connector = "// bundled";
+  if (network.system === "custom" && typeof network.connector === "string" && network.connector.length > 20_000) network.connector = "// bundled";
   const named = { ...experiment, name: name ?? experiment.name };
   const graph = await sampleGraph(named, { run: "sample", target: await targetTraits("local") });
-  return { name: experiment.name, text: goldenText({ experiment: named, graph: goldenGraph(graph) }) };
+  // The paths of an image's files are absolute, so they depend on the location of the checkout.
+  const portable = JSON.stringify({ experiment: named, graph: goldenGraph(graph) }).replaceAll(`${process.cwd()}/`, "");
+  return { name: experiment.name, text: goldenText(JSON.parse(portable)) };
 }
 
 describe("examples", () => {

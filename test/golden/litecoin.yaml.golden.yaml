@@ -514,7 +514,17 @@ graph:
                   - {mountPath: /data, name: results}
                   - {mountPath: /run/orrery/conductor, name: key, readOnly: true}
                   - {mountPath: /tmp, name: tmp}
+                  - {mountPath: /setup, name: setup, readOnly: true}
             enableServiceLinks: false
+            initContainers:
+              - args: [workloads/setup/main.ts, start, '{"services":{},"setup":{"archive":"/run/orrery/archive"}}']
+                image: orrery.dev/driver:0123456789ab
+                imagePullPolicy: IfNotPresent
+                name: orrery-start
+                resources: {limits: {cpu: "1", memory: 384Mi}, requests: {cpu: 10m, memory: 8Mi}}
+                securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, readOnlyRootFilesystem: true}
+                terminationMessagePolicy: FallbackToLogsOnError
+                volumeMounts: [{mountPath: /run/orrery/archive, name: archive, readOnly: true}, {mountPath: /setup, name: setup}]
             securityContext:
               fsGroup: 65532
               fsGroupChangePolicy: OnRootMismatch
@@ -528,6 +538,18 @@ graph:
               - {name: results, persistentVolumeClaim: {claimName: conductor-results}}
               - {name: key, secret: {defaultMode: 288, secretName: conductor}}
               - {emptyDir: {}, name: tmp}
+              - name: archive
+                projected:
+                  sources:
+                    - {secret: {name: setup-0}}
+                    - {secret: {name: setup-1}}
+                    - {secret: {name: setup-2}}
+                    - {secret: {name: setup-3}}
+                    - {secret: {name: setup-4}}
+                    - {secret: {name: setup-5}}
+                    - {secret: {name: setup-6}}
+                    - {secret: {name: setup-7}}
+              - {emptyDir: {}, name: setup}
   - {orrery:components:Simulation$orrery:workload:LinkAgents::link-agents: {}}
   - orrery:workload:LinkAgents$kubernetes:core/v1:Namespace::link-agents-namespace:
       metadata:
@@ -752,7 +774,17 @@ graph:
                   - {mountPath: /etc/orrery, name: spec, readOnly: true}
                   - {mountPath: /run/orrery/token, name: token, readOnly: true}
                   - {mountPath: /tmp, name: tmp}
+                  - {mountPath: /setup, name: setup, readOnly: true}
             enableServiceLinks: false
+            initContainers:
+              - args: [workloads/setup/main.ts, start, '{"services":{},"setup":{"archive":"/run/orrery/archive"}}']
+                image: orrery.dev/driver:0123456789ab
+                imagePullPolicy: IfNotPresent
+                name: orrery-start
+                resources: {limits: {cpu: "1", memory: 384Mi}, requests: {cpu: 10m, memory: 8Mi}}
+                securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, readOnlyRootFilesystem: true}
+                terminationMessagePolicy: FallbackToLogsOnError
+                volumeMounts: [{mountPath: /run/orrery/archive, name: archive, readOnly: true}, {mountPath: /setup, name: setup}]
             restartPolicy: Never
             securityContext:
               fsGroup: 65532
@@ -766,3 +798,15 @@ graph:
               - {configMap: {name: run-sample}, name: spec}
               - {name: token, secret: {defaultMode: 288, secretName: run-sample-token}}
               - {emptyDir: {}, name: tmp}
+              - name: archive
+                projected:
+                  sources:
+                    - {secret: {name: setup-0}}
+                    - {secret: {name: setup-1}}
+                    - {secret: {name: setup-2}}
+                    - {secret: {name: setup-3}}
+                    - {secret: {name: setup-4}}
+                    - {secret: {name: setup-5}}
+                    - {secret: {name: setup-6}}
+                    - {secret: {name: setup-7}}
+              - {emptyDir: {}, name: setup}

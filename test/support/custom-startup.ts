@@ -30,8 +30,8 @@ export const experimentWith = (network: object) =>
   } as WrittenExperiment);
 
 /** Renders that experiment, and returns its objects and functions that look them up. */
-export async function rendered(network: object, deployed: Deployed = nothingDeployed) {
-  const graph = await sampleGraph(experimentWith(network), { deployed });
+export async function rendered(network: object, deployed: Deployed = nothingDeployed, run?: string) {
+  const graph = await sampleGraph(experimentWith(network), { deployed, ...(run && { run }) });
   const resource = (kind: string, name: string) =>
     graph.find(({ inputs }) => inputs.kind === kind && (inputs.metadata as { name?: string }).name === name);
   const find = <Type>(kind: string, name: string) => resource(kind, name)?.inputs as Type | undefined;

@@ -15,6 +15,7 @@ import {
   workerResultSchema,
 } from "../../schema/results/run-files.ts";
 import { type RunStatus, runStatusSchema, runTokenHeader } from "../../schema/run/conductor-api.ts";
+import { pipesVariable, supervisorScript } from "../../schema/run/connector-protocol.ts";
 import { type RunSpec, runSpecSchema, runSpecVersion } from "../../schema/run/spec.ts";
 import { parseRunKey } from "../../workloads/conductor/token.ts";
 import { FakeKubernetes } from "./stubs/fake-kubernetes.ts";
@@ -69,6 +70,7 @@ export class ProcessHarness {
   readonly kubernetes: FakeKubernetes;
   readonly members: readonly StubMember[];
   readonly #programs: Program[] = [];
+  readonly #supervisors: ChildProcess[] = [];
   readonly #checkout: string;
 
   private constructor(
@@ -127,7 +129,7 @@ export class ProcessHarness {
     return spec;
   }
 
-  async startConductor(): Promise<Program> {
+  async startConductor(environment: Readonly<Record<string, string>> = {}): Promise<Program> {
     const conductor = this.#start("conductor.ts", {
       ORRERY_DATA_DIR: join(this.folder, "data"),
       ORRERY_RUN_KEY_FILE: join(this.folder, "run-key"),
@@ -135,6 +137,7 @@ export class ProcessHarness {
       ORRERY_HTTP_PORT: String(this.port),
       ORRERY_KUBERNETES_URL: this.kubernetes.url,
       ORRERY_KUBERNETES_TOKEN_FILE: join(this.folder, "account-token"),
+      ...environment,
     });
     await until(
       async () => (await fetch(`${this.url}/readyz`)).ok,
@@ -161,6 +164,14 @@ export class ProcessHarness {
       NODE_NAME: "node-a",
       ...environment,
     });
+  }
+
+  /** Starts what a connector's container runs, and returns the variables that lead a driver or a conductor to it. */
+  async startConnector(command: readonly string[], env: NodeJS.ProcessEnv = {}): Promise<Record<string, string>> {
+    const pipes = await mkdtemp(join(this.folder, "pipes-"));
+    const args = ["-c", supervisorScript, "connector", pipes, "env", ...command];
+    this.#supervisors.push(spawn("sh", args, { detached: true, stdio: "ignore", env: { ...process.env, ...env } }));
+    return { [pipesVariable]: pipes };
   }
 
   /** Sends a request about a run to the conductor, authenticated with the run's token. */
@@ -207,6 +218,8 @@ export class ProcessHarness {
     await Promise.all(this.#programs.map((program) => program.end("SIGKILL")));
     await Promise.all(this.members.map((member) => member.stop()));
     await this.kubernetes.stop();
+    // A connector has its own process group, and ends when its input closes.
+    for (const { pid } of this.#supervisors) if (pid !== undefined) process.kill(-pid, "SIGKILL");
     await rm(this.folder, { recursive: true, force: true });
   }
 

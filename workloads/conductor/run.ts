@@ -3,9 +3,12 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { log } from "../../nodes/shared/log.ts";
 import { messageOf } from "../../schema/errors.ts";
 import { isReadyPod, type PodRecord } from "../../schema/network/member-pods.ts";
+import { connectorLogFile } from "../../schema/results/connector-program.ts";
 import type { Progress, RunStatus } from "../../schema/run/conductor-api.ts";
 import { type RunSpec, runSpecSchema } from "../../schema/run/spec.ts";
 import { barrierLimitMs } from "../../schema/run/time-limits.ts";
+import { conductorCaller, startConnector, stopConnector } from "../core/program/connector-host.ts";
+import type { ProgramSession } from "../core/program/program-session.ts";
 import { recordUserExceptions } from "../core/uncaught-exceptions.ts";
 import { conductorResultOf, type FinalObservations } from "./conductor-result.ts";
 import { RunDiagnostics } from "./diagnostics.ts";
@@ -45,7 +48,7 @@ export class Run {
   readonly #started = Promise.withResolvers<number | undefined>();
   readonly #allDone = Promise.withResolvers<void>();
   readonly #over = new AbortController();
-  /** Cancels the faults of a run that ends in the warm-up. */
+  /** Cancels the faults of a run that is already invalid. */
   readonly #noFaults = new AbortController();
   /** Cancels the work after the load. */
   readonly #stopped = new AbortController();
@@ -54,6 +57,7 @@ export class Run {
   /** Undefined until the run starts. */
   #faults: ScheduledFaults | undefined;
   #secondStart: SecondStartBarrier | undefined;
+  readonly #program: ProgramSession | undefined;
   #problem: string | undefined;
   /** Why the load is ending early. In contrast to `stop`, the workers still upload their results. */
   #endsEarly: string | undefined;
@@ -68,6 +72,7 @@ export class Run {
     this.#workers = new RunWorkers(this.spec.run, this.#state.workers, dependencies.now);
     this.diagnostics = new RunDiagnostics(this.spec, this.#state, store, dependencies);
     this.#userExceptions = this.complete ? () => [] : recordUserExceptions();
+    this.#program = this.complete ? undefined : startConnector(conductorCaller(this.spec.workers));
     this.#versions = new RunVersions(this.spec, this.#state, { ...dependencies, save: () => this.#save() });
     this.#started.promise.catch(() => undefined);
     this.#resume();
@@ -119,6 +124,10 @@ export class Run {
     this.#workers.markSeen(index, progress);
     this.diagnostics.observe(progress);
     if (this.spec.stopOnViolation === true && progress.violation === true) this.#endsEarly ??= "a violation";
+    if (progress.connectorFailed || this.#program?.failed.aborted) {
+      this.#endsEarly ??= "a failed connector";
+      this.#noFaults.abort();
+    }
     const change = index === 0 && this.#isWarmingUp() ? findExternalChange(this.spec, this.#state) : undefined;
     if (change !== undefined) this.endInWarmUp(change);
     if (this.#endsEarly) throw new RequestError(410, `run ${this.spec.run} ends early because of ${this.#endsEarly}`);
@@ -257,6 +266,7 @@ export class Run {
     const notice = (text: string) => {
       this.#waitsFor = text;
     };
+    await this.#program?.started;
     await this.#versions.beforeLoad(hooks.over);
     const refusal =
       (await checkPrometheus(this.spec, hooks.over)) ??
@@ -352,7 +362,10 @@ export class Run {
     await this.#versions.restore();
     try {
       const emptiedPods = await readEmptiedPods(this.#dependencies.kubernetes, this.spec);
-      const result = conductorResultOf(this.spec, this.#state, { ...seen, emptiedPods }, this.#userExceptions());
+      const connector = this.#program?.report((this.#state.startAtMs ?? 0) + this.spec.phases.warmupMs);
+      if (this.#program?.log) await this.store.saveText(connectorLogFile, this.#program.log);
+      const observed = { ...seen, emptiedPods, connector };
+      const result = conductorResultOf(this.spec, this.#state, observed, this.#userExceptions());
       await this.store.saveText("conductor.json", `${JSON.stringify(result, null, 2)}\n`);
       this.#state.complete = true;
       await this.#save();
@@ -361,6 +374,7 @@ export class Run {
       this.fail(`the run's results could not be stored: ${messageOf(error)}`);
       log("error", "the run's results could not be stored", { run: this.spec.run, error: messageOf(error) });
     }
+    if (this.#program !== undefined) stopConnector(this.#program);
   }
 
   /** @throws RequestError if the run has ended or was aborted */

@@ -1,5 +1,7 @@
 import { timingSafeEqual } from "node:crypto";
+import type { MiddlewareHandler } from "hono";
 import { runToken } from "../../schema/derived-keys.ts";
+import { runTokenHeader } from "../../schema/run/conductor-api.ts";
 
 const keyPattern = /^[0-9a-f]{64}$/;
 
@@ -23,3 +25,11 @@ export function isRunToken(runKey: string, run: string, given: string | undefine
   const found = Buffer.from(given ?? "");
   return found.length === expected.length && timingSafeEqual(found, expected);
 }
+
+/** Returns a middleware that refuses requests without the token of `name`. */
+export const requireToken =
+  (runKey: string, name: string, purpose: string): MiddlewareHandler =>
+  async (context, next) =>
+    isRunToken(runKey, name, context.req.header(runTokenHeader))
+      ? await next()
+      : context.json({ error: `the header ${runTokenHeader} does not contain the token for ${purpose}` }, 401);

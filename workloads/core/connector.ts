@@ -229,6 +229,8 @@ export interface ConnectOptions {
   readonly worker: number;
   /** The folder with one file per key of the network's credentials. Undefined if the network has no credentials. */
   readonly credentials?: string | undefined;
+  /** Aborts when the worker's connector program has failed. */
+  readonly connectorFailed?: AbortSignal;
 }
 
 /** The state that a member reports about itself. */

@@ -45,7 +45,13 @@ export interface MemberRequest {
  */
 export type RetryDecision = "final" | "refused" | "undecided";
 
-export interface MemberResponse {
+/** What a connector says about the transaction that a call has submitted, or may have submitted. */
+interface SubmittedTransaction {
+  readonly transaction?: string | undefined;
+  readonly sender?: string | undefined;
+}
+
+export interface MemberResponse extends SubmittedTransaction {
   readonly kind: "answer";
   readonly status: number;
   readonly body: string;
@@ -54,7 +60,7 @@ export interface MemberResponse {
 }
 
 /** A request that got no response. `sent` is false if the request certainly never reached the member. */
-export interface RequestFailure {
+export interface RequestFailure extends SubmittedTransaction {
   readonly kind: "failure";
   readonly code: string;
   readonly sent: boolean;

@@ -57,6 +57,8 @@ export interface WorkerSession {
   /** Aborts when the worker has finished, whether it succeeded or failed. */
   readonly over: AbortSignal;
   readonly before: Measurements | undefined;
+  /** Aborts when the worker's connector program has failed. */
+  readonly connectorFailed?: AbortSignal;
 }
 
 export interface WorkerOutput {
@@ -217,7 +219,7 @@ async function reportProgress(
   clock: Clock,
   recorder: OperationStats,
   checkerProgress: () => Partial<Progress>,
-  { conductor, runEnded }: WorkerSession,
+  { conductor, runEnded, connectorFailed }: WorkerSession,
   bounds: { readonly startUs: number; readonly measureUs: number; readonly endUs: number },
   ended: AbortSignal,
 ): Promise<void> {
@@ -226,7 +228,9 @@ async function reportProgress(
     const nowUs = clock.nowUs();
     recorder.roll(nowUs);
     const phase = nowUs < bounds.measureUs ? "warmup" : nowUs < bounds.endUs ? "measure" : "cooldown";
-    if (!(await conductor.progress({ phase, ...recorder.progress(), ...checkerProgress() }))) runEnded.abort();
+    const failed = connectorFailed?.aborted && { connectorFailed: true as const };
+    if (!(await conductor.progress({ phase, ...recorder.progress(), ...checkerProgress(), ...failed })))
+      runEnded.abort();
   }
 }
 

@@ -1,14 +1,16 @@
-import { mkdtemp, rm } from "node:fs/promises";
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { log } from "../../nodes/shared/log.ts";
 import { isTwin } from "../../schema/network/validators.ts";
+import { connectorLogFile } from "../../schema/results/connector-program.ts";
 import { deliveryLimitMs, joinLimitMs } from "../../schema/run/time-limits.ts";
 import { systemClock, wallClockOffsetMs } from "./clock.ts";
 import { ConductorClient } from "./conductor-client.ts";
 import { loadConnector } from "./connector.ts";
 import { readSecretValues } from "./failures.ts";
 import { hostMachine } from "./machine.ts";
+import { connectorSecrets, startConnector } from "./program/connector-host.ts";
 import { loadCheckers } from "./recorders.ts";
 import { loadTelemetry } from "./telemetry/load.ts";
 import { recordUserExceptions } from "./uncaught-exceptions.ts";
@@ -35,12 +37,17 @@ export interface WorkerTask extends WorkerIdentity {
 export async function runWorker(task: WorkerTask, stopped: AbortSignal): Promise<void> {
   const { spec, worker } = task;
   const userExceptions = recordUserExceptions();
+  const program = startConnector({ worker, workers: spec.workers, conductor: false });
   const loaded = { ...spec, endpoints: spec.endpoints.filter((endpoint) => !isTwin(endpoint)) };
   const system = await loadConnector(spec.system);
   const checkers = await loadCheckers(spec, task.specFolder);
-  for (const checker of checkers) await checker.beforeJoin?.({ spec, system, clock: systemClock, stop: stopped });
-  const connector = await system.connect(loaded, { worker, credentials: task.credentials });
-  const secrets = [...(connector.secrets ?? []), ...(await readSecretValues(task.credentials))];
+  await program?.started;
+  // A worker whose program has failed still joins the run, so that it can deliver the program's log.
+  const connectorFailed = program?.failed ?? new AbortController().signal;
+  for (const checker of checkers)
+    await checker.beforeJoin?.({ spec, system, clock: systemClock, stop: AbortSignal.any([stopped, connectorFailed]) });
+  const connector = await system.connect(loaded, { worker, credentials: task.credentials, connectorFailed });
+  const secrets = [...(connector.secrets ?? []), ...connectorSecrets(), ...(await readSecretValues(task.credentials))];
   const conductor = new ConductorClient({ url: spec.conductorUrl, run: spec.run, token: task.token, worker });
   const beginTelemetry = await loadTelemetry(spec, task, connector);
   const folder = await mkdtemp(join(tmpdir(), "orrery-driver-"));
@@ -59,8 +66,9 @@ export async function runWorker(task: WorkerTask, stopped: AbortSignal): Promise
       checkers,
       conductor,
       startAtMs,
-      machine: hostMachine({ conductor, offset, wallLead, stop }),
-      stop,
+      machine: hostMachine({ conductor, offset, wallLead, stop: AbortSignal.any([stop, connectorFailed]) }),
+      stop: AbortSignal.any([stop, connectorFailed]),
+      connectorFailed,
       runEnded: unwanted,
       beginTelemetry,
       over: over.signal,
@@ -68,13 +76,19 @@ export async function runWorker(task: WorkerTask, stopped: AbortSignal): Promise
       secrets,
     });
     const connectorExceptions = userExceptions();
-    const result = { ...measured.result, ...(connectorExceptions.length > 0 && { connectorExceptions }) };
-    await uploadResults(conductor, folder, { ...measured, result });
+    const result = {
+      ...measured.result,
+      ...(connectorExceptions.length > 0 && { connectorExceptions }),
+      ...(program && { connector: program.report(startAtMs + spec.phases.warmupMs - offset.offsetMs) }),
+    };
+    const logs = program?.log ? { [connectorLogFile]: (path: string) => writeFile(path, program.log) } : {};
+    await uploadResults(conductor, folder, { ...measured, result, files: { ...measured.files, ...logs } });
     const cpu = process.cpuUsage();
     log("info", "results are delivered", { worker, cpuSeconds: (cpu.user + cpu.system) / 1e6 });
   } finally {
     over.abort();
     await connector.close();
+    program?.close();
     await conductor.close();
     await rm(folder, { recursive: true, force: true });
   }

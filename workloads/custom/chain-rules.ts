@@ -90,7 +90,7 @@ async function submit(operation: Operation, transaction: string, send: Send): Pr
   const values = { key: randomUUID(), value: randomUUID() };
   const answer = await send(operation, values);
   if ("code" in compileResponseParser(operation)(answer)) throw new Error("the operation failed");
-  return compileTransaction(transaction)(values, answer);
+  return answer.transaction ?? compileTransaction(transaction)(values, answer);
 }
 
 /** Reads the chain of one node. Heights may be empty, and the newest blocks may not be readable yet. */

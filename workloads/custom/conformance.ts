@@ -1,9 +1,9 @@
 import { randomUUID } from "node:crypto";
 import { z } from "zod";
 import { InputError, messageOf } from "../../schema/errors.ts";
-import type { Endpoint } from "../../schema/run/spec.ts";
+import type { Endpoint, RunSpec } from "../../schema/run/spec.ts";
 import type { Operation, Request } from "../../schema/systems/custom-requests.ts";
-import { type CheckServer, checkRules } from "../core/conformance.ts";
+import { type CheckServer, type ConformanceResult, checkRules } from "../core/conformance.ts";
 import type { MemberResponse } from "../core/exchange.ts";
 import { compileExcerpt } from "../core/failures.ts";
 import { chainRules } from "./chain-rules.ts";
@@ -34,24 +34,35 @@ export const checkServer: CheckServer = async (address, progress, parameters) =>
     const rule = "a custom network is described by its experiment.";
     throw new InputError([{ path: "system", rule, fix: "Pass the experiment file instead of the system name." }]);
   }
-  const client = parametersSchema.parse(parameters);
-  const limitMs = Math.max(minTimeoutMs, Math.ceil(client.timeoutMs));
+  const { ports } = parametersSchema.parse(parameters);
   const { hostname, port } = new URL(address.includes("://") ? address : `http://${address}`);
   const endpoint: Endpoint = { group: "member", ordinal: 0, pod: "member-0", url: `http://${hostname}:${port}` };
-  const [first = ""] = Object.keys(client.ports);
-  const localClient = { ...client, ports: { ...client.ports, ...(port === "" ? {} : { [first]: Number(port) }) } };
+  const [first = ""] = Object.keys(ports);
+  const localPorts = { ...ports, ...(port === "" ? {} : { [first]: Number(port) }) };
+  return await checkMember(endpoint, [], { ...parameters, ports: localPorts }, progress);
+};
 
+/** @param pods The pods that receive the operations for a group. Without one, the member receives those too. */
+export async function checkMember(
+  endpoint: Endpoint,
+  pods: readonly Endpoint[],
+  parameters: RunSpec["parameters"],
+  progress?: (rule: string) => void,
+): Promise<readonly ConformanceResult[]> {
+  const client = parametersSchema.parse(parameters);
+  const limitMs = Math.max(minTimeoutMs, Math.ceil(client.timeoutMs));
+  const receiverOf = ({ to }: Operation): Endpoint => pods.find(({ group }) => group === to) ?? endpoint;
   const withLimit = (request: Request, ms: number): SingleRequestSender => {
-    const ask = compileSingleRequest(request, localClient, ms);
+    const ask = compileSingleRequest(request, client, ms);
     return (...args) =>
       ask(...args).catch((error: unknown) => {
         throw error instanceof Error && error.name === "TimeoutError" ? new Error(`no answer within ${ms} ms`) : error;
       });
   };
-  const tries = Object.entries(localClient.operations).map(([name, operation]) => ({
+  const tries = Object.entries(client.operations).map(([name, operation]) => ({
     name,
     operation,
-    attempt: compileAttempt(operation, withLimit(operation, limitMs), endpoint),
+    attempt: compileAttempt(operation, withLimit(operation, limitMs), receiverOf(operation)),
   }));
   const readers = tries.filter(({ operation }) => operation.reads !== undefined);
   /** Asserts that every read operation returns `value` for `key`. */
@@ -63,11 +74,11 @@ export const checkServer: CheckServer = async (address, progress, parameters) =>
   };
 
   const rules: Record<string, () => Promise<void>> = {};
-  const { prepare, role } = localClient;
+  const { prepare, role } = client;
   if (prepare !== undefined) {
     rules["prepare succeeds, also when it is repeated"] = async () => {
-      await prepareNetwork(localClient, endpoint, limitMs);
-      await prepareNetwork(localClient, endpoint, limitMs);
+      await prepareNetwork(client, endpoint, limitMs);
+      await prepareNetwork(client, endpoint, limitMs);
     };
   }
   if (role !== undefined) {
@@ -86,7 +97,7 @@ export const checkServer: CheckServer = async (address, progress, parameters) =>
   }
   if (readers.length > 0) rules["a key that was never written has no value"] = () => expectRead(randomUUID(), null);
   const sendOnce = (operation: Operation, values: Parameters<SingleRequestSender>[1]) =>
-    withLimit(operation, limitMs)(endpoint, values);
+    withLimit(operation, limitMs)(receiverOf(operation), values);
   for (const { name, operation, attempt } of tries) {
     const key = randomUUID();
     if (operation.writes) {
@@ -107,10 +118,10 @@ export const checkServer: CheckServer = async (address, progress, parameters) =>
     }
   }
   const { conformanceRules } = builtInDriverOf(client);
-  Object.assign(rules, await conformanceRules?.(presetApiOf(localClient), endpoint, client.section?.chain ?? {}));
-  Object.assign(rules, chainRules(localClient, endpoint, sendOnce));
+  Object.assign(rules, await conformanceRules?.(presetApiOf(client), endpoint, client.section?.chain ?? {}));
+  Object.assign(rules, chainRules(client, endpoint, sendOnce));
   return checkRules(rules, endpoint, progress);
-};
+}
 
 function compileAttempt(operation: Operation, ask: SingleRequestSender, endpoint: Endpoint): OperationAttempt {
   const parse = compileResponseParser(operation);

@@ -3,6 +3,7 @@ import { stripTypeScriptTypes } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
+import { messageOf } from "../../schema/errors.ts";
 import type { CustomConnector } from "../../schema/systems/custom-connector.ts";
 import { connectorFolderPrefix, runUserCode } from "../core/uncaught-exceptions.ts";
 
@@ -53,9 +54,18 @@ export async function loadUserConnector(text: string): Promise<UserConnectorModu
 }
 
 async function load(text: string): Promise<CustomConnector> {
-  const loaded = await importCode(withoutTypes(text));
+  const loaded = await importCode(withoutTypes(text)).catch((error: unknown) => {
+    throw new Error(
+      `network.connector cannot be loaded: ${messageOf(error)}. If it needs files or native add-ons, write \`connector: {module: <its file>, files: [<the files that it reads>]}\`.`,
+    );
+  });
+  return requireConnect(loaded);
+}
+
+/** @throws Error if a module is not a connector */
+export function requireConnect(loaded: Partial<CustomConnector>): CustomConnector {
   if (typeof loaded.connect !== "function") throw new Error("network.connector exports no function connect(member)");
-  return loaded;
+  return loaded as CustomConnector;
 }
 
 /** Imports the JavaScript source of a user's module. */

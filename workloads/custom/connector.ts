@@ -17,7 +17,7 @@ import { MemberClient } from "../core/member-client.ts";
 import { Members } from "../core/member-routing.ts";
 import { hashText, seededRandom } from "../core/random.ts";
 import { createValueGenerator } from "../core/values.ts";
-import { loadUserConnector } from "./connector-module.ts";
+import { type ConnectorClient, connectorClient } from "./connector-client.ts";
 import { LatencyTracker } from "./latency-tracker.ts";
 import { clientOf, clientSchema } from "./parameters.ts";
 import { compileResponseParser, compileTransaction, type ParsedResponse } from "./parse-response.ts";
@@ -26,7 +26,6 @@ import { prepareNetwork } from "./prepare.ts";
 import { connectPreset } from "./preset.ts";
 import { compileRequest, secretHeaderValues, urlWithPort } from "./requests.ts";
 import { compileRetryDecision } from "./retry-decision.ts";
-import { UserConnectorClient } from "./user-connector.ts";
 
 export { blocks } from "./blocks.ts";
 export { role } from "./role.ts";
@@ -45,7 +44,7 @@ type CustomParameters = z.output<typeof parametersSchema>;
 /** Connects one worker to a custom network. */
 export async function connect(spec: RunSpec, options: ConnectOptions): Promise<LedgerConnector> {
   const parameters = parametersSchema.parse(spec.parameters);
-  if (options.worker === 0) await prepareNetwork(parameters, spec.endpoints[0]);
+  if (options.worker === 0) await prepareNetwork(parameters, spec.endpoints[0], undefined, options.connectorFailed);
   const endpoints = spec.endpoints.filter((endpoint) => receives(endpoint, parameters.preset ?? {}));
   const signed = await connectPreset(parameters, { ...options, spec, endpoints });
   const described = await connectDescribed(spec, parameters, options);
@@ -82,8 +81,8 @@ async function connectDescribed(
   };
   const pools = new Map<string, Members>();
   const portWatches = new Map<string, PortWatch>();
-  const userConnector = parameters.connector === undefined ? undefined : await loadUserConnector(parameters.connector);
-  const senderFor = (operation: Operation, parse: ResponseParser): OperationSender => {
+  const { connector: userConnector } = parameters;
+  const senderFor = async (operation: Operation, parse: ResponseParser): Promise<OperationSender> => {
     const { to } = operation;
     const endpoints = spec.endpoints.filter((endpoint) => receives(endpoint, operation));
     if (endpoints.length === 0) throw new Error(`the run specification has no pod of the group ${to}`);
@@ -91,7 +90,9 @@ async function connectDescribed(
     const port = portOf(client.ports, operation.port);
     const destination = `${to ?? ""} ${port}`;
     if (operation.call !== undefined && userConnector !== undefined) {
-      const members = endpoints.map((endpoint) => new UserConnectorClient(endpoint, port, userConnector));
+      const members = await Promise.all(
+        endpoints.map((endpoint) => connectorClient(userConnector, endpoint, client, port)),
+      );
       const watch = portWatches.get(destination) ?? new PortWatch(endpoints, port);
       portWatches.set(destination, watch);
       return createConnectorSender(operation.call, members, watch, first);
@@ -112,18 +113,21 @@ async function connectDescribed(
     pools.set(id, members);
     return createHttpSender(operation, parse, members);
   };
-  const compile = (operation: Operation): CompiledOperation => {
+  const compile = async (operation: Operation): Promise<CompiledOperation> => {
     const parse = compileResponseParser(operation);
-    return new CompiledOperation(operation, parse, senderFor(operation, parse));
+    const callsProgram = operation.call !== undefined && typeof userConnector === "object";
+    return new CompiledOperation(operation, parse, await senderFor(operation, parse), callsProgram);
   };
-  const compiled = Object.entries(operations).map(([name, operation]) => [name, compile(operation)] as const);
+  const compiled = await Promise.all(
+    Object.entries(operations).map(async ([name, operation]) => [name, await compile(operation)] as const),
+  );
   // Prefer a linearizable read. A possibly stale read also works, because read-back repeats it until it shows the
   // write.
   const reads = compiled.map(([, operation]) => operation).filter(({ described }) => described.reads !== undefined);
   const readers = [...reads.filter(({ described }) => isLinearizableRead(described)), ...reads];
   // The members are read back even if only groups receive reads.
   if (readers[0] !== undefined && reads.every(({ described }) => described.to !== undefined))
-    readers.push(compile({ ...readers[0].described, to: undefined }));
+    readers.push(await compile({ ...readers[0].described, to: undefined }));
   const usedReads = new Set(compiled.flatMap(([name, operation]) => (name in spec.operations ? operation : [])));
   const endpointsByOrdinal = new Map(spec.endpoints.map((endpoint) => [endpoint.ordinal, endpoint]));
   const readBackAt = async (key: string, ordinal: number): Promise<string | null> => {
@@ -243,11 +247,11 @@ function createHttpSender(operation: Operation, parse: ResponseParser, members: 
 
 /**
  * Returns a sender that calls a user-defined connector round-robin, and avoids the members that are down. It tries the
- * next member only if `connect` fails, because the function has then not been called.
+ * next member only after a failure that had no effect.
  */
 function createConnectorSender(
   name: string,
-  members: readonly UserConnectorClient[],
+  members: readonly ConnectorClient[],
   watch: PortWatch,
   first: number,
 ): OperationSender {
@@ -258,7 +262,7 @@ function createConnectorSender(
     const asked = available.length > 0 ? available : eligible;
     const start = turn++;
     for (let attempts = 1; ; attempts += 1) {
-      const member = asked[(start + attempts - 1) % asked.length] as UserConnectorClient;
+      const member = asked[(start + attempts - 1) % asked.length] as ConnectorClient;
       const attempt = await member.call(name, values, remainingMs());
       if (attempt.kind === "failure") watch.reportFailure(member.endpoint);
       const isOver = attempt.kind === "answer" || attempt.sent || attempts === asked.length || remainingMs() <= 0;
@@ -275,8 +279,11 @@ class CompiledOperation {
   readonly #transactionOf: ReturnType<typeof compileTransaction> | undefined;
   /** True once a request has read its key. Keys that the network never receives are not accounts. */
   #usesKey = false;
+  /** A program receives every key, so it names the sender of a transaction itself. */
+  readonly #callsProgram: boolean;
 
-  constructor(operation: Operation, parse: ResponseParser, ask: OperationSender) {
+  constructor(operation: Operation, parse: ResponseParser, ask: OperationSender, callsProgram: boolean) {
+    this.#callsProgram = callsProgram;
     this.described = operation;
     this.#send = ask;
     this.#parse = parse;
@@ -302,7 +309,7 @@ class CompiledOperation {
   }
 
   #valuesOf(key: string, value: string): Parameters<OperationSender>[0] {
-    if (this.#usesKey || this.#transactionOf === undefined) return { key, value };
+    if (this.#usesKey || this.#callsProgram || this.#transactionOf === undefined) return { key, value };
     const readKey = (): string => {
       this.#usesKey = true;
       return key;
@@ -322,8 +329,10 @@ class CompiledOperation {
   #withTransaction(outcome: Outcome, values: Parameters<OperationSender>[0], { attempt }: Reply): Outcome {
     if (this.#transactionOf === undefined) return outcome;
     try {
-      const transaction = this.#transactionOf(values, attempt.kind === "answer" ? attempt : undefined);
-      return { ...outcome, transaction, ...(this.#usesKey && { sender: values.key }) };
+      const transaction =
+        attempt.transaction ?? this.#transactionOf(values, attempt.kind === "answer" ? attempt : undefined);
+      const sender = attempt.sender ?? (this.#usesKey ? values.key : undefined);
+      return { ...outcome, transaction, ...(sender !== undefined && { sender }) };
     } catch (error) {
       return outcome.ok ? { ...outcome, ok: false, code: "unexpected_answer", message: messageOf(error) } : outcome;
     }

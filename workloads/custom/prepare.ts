@@ -14,12 +14,14 @@ const pauseMs = 250;
 /**
  * Sends the `prepare` request of an experiment to one member until it succeeds.
  *
+ * @param connectorFailed Ends the attempts without an error, because the results of the run report that failure
  * @throws Error with the last failure if it has not succeeded within the limit
  */
 export async function prepareNetwork(
   client: z.output<typeof clientSchema>,
   member: Endpoint | undefined,
   limitMs = 45_000,
+  connectorFailed?: AbortSignal,
 ): Promise<void> {
   const { prepare } = client;
   if (prepare === undefined || member === undefined) return;
@@ -30,7 +32,7 @@ export async function prepareNetwork(
     const parsed = await ask(member, { key: "", value: "" }).then(parse, (error: unknown) => ({
       problem: messageOf(error),
     }));
-    if (!("problem" in parsed)) return;
+    if (!("problem" in parsed) || connectorFailed?.aborted) return;
     if (performance.now() + pauseMs > endMs) {
       const problem = compileExcerpt(secretHeaderValues(prepare))(parsed.problem, 300);
       throw new Error(

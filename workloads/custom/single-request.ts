@@ -7,10 +7,9 @@ import { portOf } from "../../schema/systems/custom-pods.ts";
 import type { Request } from "../../schema/systems/custom-requests.ts";
 import type { MemberResponse } from "../core/exchange.ts";
 import { createSocketConnector } from "../core/http-connection.ts";
-import { loadUserConnector } from "./connector-module.ts";
+import { type ConnectorClient, connectorClient } from "./connector-client.ts";
 import type { clientSchema } from "./parameters.ts";
 import { compileRequest, urlWithPort } from "./requests.ts";
-import { UserConnectorClient } from "./user-connector.ts";
 
 /**
  * Sends one request to a member, over HTTP or through a user-defined connector. Throws an Error if there is no response
@@ -27,20 +26,20 @@ export type RequestCompiler = (definition: Request, language?: ExpressionLanguag
 /** Compiles a request that is sent to one member once, outside the load. */
 export function compileSingleRequest(
   definition: Request,
-  { ports, connector, groups }: Pick<z.output<typeof clientSchema>, "ports" | "connector" | "groups">,
+  { connector, groups, ...members }: Pick<z.output<typeof clientSchema>, "ports" | "udpPorts" | "connector" | "groups">,
   limitMs: number,
   language?: ExpressionLanguage,
 ): SingleRequestSender {
-  const portAt = ({ group }: Endpoint) => portOf(groups?.[group]?.ports ?? ports, definition.port);
+  const podAt = ({ group }: Endpoint) => groups?.[group] ?? members;
+  const portAt = (endpoint: Endpoint) => portOf(podAt(endpoint).ports, definition.port);
   const { call } = definition;
   if (call !== undefined && connector !== undefined) {
-    const members = new Map<string, UserConnectorClient>();
+    const members = new Map<string, ConnectorClient>();
     return async (endpoint, values) => {
       const member =
-        members.get(endpoint.pod) ??
-        new UserConnectorClient(endpoint, portAt(endpoint), await loadUserConnector(connector));
+        members.get(endpoint.pod) ?? (await connectorClient(connector, endpoint, podAt(endpoint), portAt(endpoint)));
       members.set(endpoint.pod, member);
-      return await member.invoke(call, values, AbortSignal.timeout(limitMs));
+      return await member.invoke(call, values, limitMs);
     };
   }
   const makeRequest = compileRequest(definition, language);

@@ -1,11 +1,11 @@
 import { messageOf } from "../../schema/errors.ts";
 import { rawNumber } from "../../schema/files/exact-numbers.ts";
 import { connectorExceptionCode } from "../../schema/results/connector-exceptions.ts";
-import type { Endpoint } from "../../schema/run/spec.ts";
+import { unknownFunctionCode } from "../../schema/run/connector-protocol.ts";
 import type {
+  ConnectorContext,
   CustomClient,
   CustomConnector,
-  CustomMember,
   CustomRequest,
 } from "../../schema/systems/custom-connector.ts";
 import type { Attempt, MemberResponse } from "../core/exchange.ts";
@@ -24,19 +24,17 @@ interface Connection {
   readonly onException: (error: unknown) => void;
 }
 
-/** The client for one member that calls the functions of a user-defined connector. */
+type ModuleInstances = Pick<UserConnectorModule, "instance" | "discard">;
+
+/** The client for one member that calls the functions of a connector module. */
 export class UserConnectorClient {
-  readonly endpoint: Endpoint;
-  readonly #module: UserConnectorModule;
-  readonly #member: CustomMember;
+  readonly #module: ModuleInstances;
+  readonly #member: ConnectorContext;
   #connection: Connection | undefined;
 
-  /** @param port A port that overrides the port in the endpoint's URL */
-  constructor(endpoint: Endpoint, port: number | undefined, module: UserConnectorModule) {
-    const { hostname, port: usual } = new URL(endpoint.url);
-    this.endpoint = endpoint;
+  constructor(member: ConnectorContext, module: ModuleInstances) {
     this.#module = module;
-    this.#member = { host: hostname, port: port ?? Number(usual), ordinal: endpoint.ordinal };
+    this.#member = member;
   }
 
   /** Returns the current connection, or opens a new one if there is none or the module has been reloaded. */
@@ -65,15 +63,16 @@ export class UserConnectorClient {
     return await unlessAborted(connecting, late.signal).finally(() => clearTimeout(timer));
   }
 
-  /** Calls a connector function with a timeout. Errors are returned as a failed attempt. */
-  async call(name: string, values: Omit<CustomRequest, "signal">, limitMs: number): Promise<Attempt> {
-    const signal = AbortSignal.timeout(Math.max(1, Math.round(limitMs)));
+  /** Calls a connector function until the signal aborts. Errors are returned as a failed attempt. */
+  async call(name: string, values: Omit<CustomRequest, "signal">, signal: AbortSignal): Promise<Attempt> {
     const progress = { sent: false };
     try {
       return await this.invoke(name, values, signal, progress);
     } catch (error) {
       const reason = signal.aborted ? { code: "timeout" } : { code: codeOf(error), message: messageOf(error) };
-      return { kind: "failure", ...reason, sent: progress.sent };
+      const { noEffect, transaction } = Object(error);
+      const identified = typeof transaction === "string" && { transaction };
+      return { kind: "failure", ...reason, sent: progress.sent && noEffect !== true, ...identified };
     }
   }
 
@@ -95,7 +94,8 @@ export class UserConnectorClient {
     const answer = async () => {
       const client = await connection.client;
       const ask = client[name];
-      if (ask === undefined) throw new Error(`network.connector has no function "${name}"`);
+      if (ask === undefined)
+        throw Object.assign(new Error(`network.connector has no function "${name}"`), { code: unknownFunctionCode });
       progress.sent = true;
       // A spread would read the key, and the caller detects whether the function reads it.
       const request = Object.defineProperties({ signal }, Object.getOwnPropertyDescriptors(values));
@@ -144,7 +144,7 @@ async function unlessAborted<Result>(work: Promise<Result>, signal: AbortSignal)
  * Returns a short code for an error: its `code`, such as `econnrefused`, or the first word of its message, such as
  * `readonly`. A number becomes the name that gRPC prints after it, such as `resource_exhausted`, or else `error_8`.
  */
-function codeOf(error: unknown): string {
+export function codeOf(error: unknown): string {
   const text = String((error instanceof Error && "code" in error ? error.code : undefined) ?? messageOf(error));
   if (/^-?\d{1,16}$/.test(text))
     return /^\d+ ([A-Z_]{2,32}):/.exec(messageOf(error))?.[1]?.toLowerCase() ?? `error_${text}`;

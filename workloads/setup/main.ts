@@ -56,6 +56,7 @@ async function start({ services, startedFile, setup }: StartStep): Promise<void>
       if (copyTo !== undefined) extractOnce(entries, folder, copyTo, join(copyTo, ".orrery-setup"));
     }
   }
+  if (startedFile === undefined) return;
   process.stdout.write(`waiting for the names of all pods of ${Object.keys(services).join(", ")}\n`);
   const hasStarted = async () => {
     do await delay(restartWaitMs);

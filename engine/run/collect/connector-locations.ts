@@ -18,7 +18,7 @@ export async function locateConnectorExceptions(
   folder: string,
   { network, workload: { workers } }: Experiment,
 ): Promise<Record<string, string> | undefined> {
-  if (!("connector" in network) || network.connector === undefined) return undefined;
+  if (!("connector" in network) || typeof network.connector !== "string") return undefined;
   const files = ["conductor.json", ...Array.from({ length: workers }, (_, index) => `workers/${index}/worker.json`)];
   // A driver that was lost has no results.
   const texts = await Promise.all(files.map((file) => ifMissing(readFile(join(folder, file), "utf8"), "{}")));

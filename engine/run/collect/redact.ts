@@ -1,5 +1,6 @@
 import type { CoreV1Api } from "@kubernetes/client-node";
 import { logFile } from "../../../schema/logs/log-format.ts";
+import { connectorLogFile } from "../../../schema/results/connector-program.ts";
 import { diagnosticsFile } from "../../../schema/results/diagnostics.ts";
 import { readKeys } from "./secret-values.ts";
 
@@ -12,8 +13,9 @@ const filler = "5ec2e7";
 /** Returns the content that is stored for a downloaded file, or undefined if the file must not be stored. */
 export type FileFilter = (path: string, body: Buffer) => Buffer | undefined;
 
-/** Returns true for a file of a run that consists of what members wrote. */
-export const isMemberOutput = (path: string): boolean => path === logFile || path.startsWith("captures/");
+/** Returns true for a file of a run that consists of what members or connector programs wrote. */
+export const isMemberOutput = (path: string): boolean =>
+  path === logFile || path.startsWith("captures/") || path.endsWith(connectorLogFile);
 
 /** Returns a function that replaces the keys in a text. */
 export function textRedactor(keys: readonly string[]): (text: string) => string {

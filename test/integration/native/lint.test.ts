@@ -22,6 +22,8 @@ test("Python files pass ruff", async () => {
   const options = ["--no-cache", "--line-length", "120", "--target-version", "py311"];
   // These programs of test networks predate the check.
   const folders = ["test", "--exclude", "test/e2e,test/releases"];
+  await run(ruff, ["check", ...options, "--select", "E,F,I,B,UP", "examples"]);
+  await run(ruff, ["format", "--check", ...options, "examples"]);
   await run(ruff, ["check", ...options, "--select", "E,F,I,B,ANN,UP", "--ignore", "ANN401", ...folders]);
   expect(await run(ruff, ["format", "--check", ...options, ...folders])).toMatch(/already formatted/);
 });

@@ -1,21 +1,16 @@
 import { Hono } from "hono";
 import { registeredBuiltInCheckers } from "../../../schema/checkers/registry.ts";
-import { runTokenHeader } from "../../../schema/run/conductor-api.ts";
 import { checkRequestSchema, sampleLimitMs, sampleRequestSchema, saveTokenName } from "../../../schema/saved/api.ts";
 import { systemClock } from "../../core/clock.ts";
 import { loadConnector } from "../../core/connector.ts";
 import type { RecordingChecker } from "../../core/recorder.ts";
-import { isRunToken } from "../token.ts";
+import { requireToken } from "../token.ts";
 import { sampleNetwork } from "./sample-network.ts";
 
 /** Creates the routes that schema/saved/api.ts specifies. */
 export function createSaveRoutes(runKey: string, renewLease: () => void): Hono {
   const routes = new Hono();
-  routes.use(async (context, next) =>
-    isRunToken(runKey, saveTokenName, context.req.header(runTokenHeader))
-      ? await next()
-      : context.json({ error: `the header ${runTokenHeader} does not contain the token for saving` }, 401),
-  );
+  routes.use(requireToken(runKey, saveTokenName, "saving"));
   routes.post("/lease", (context) => {
     renewLease();
     return context.json({});

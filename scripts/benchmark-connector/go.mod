@@ -1,0 +1,3 @@
+module example.com/benchmark-connector
+
+go 1.22

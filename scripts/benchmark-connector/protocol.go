@@ -1,0 +1,1 @@
+../../examples/connectors/etcd-go/protocol.go

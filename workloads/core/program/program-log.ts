@@ -1,0 +1,39 @@
+import { exitMarker } from "../../../schema/run/connector-protocol.ts";
+
+/** The start of a log shows how a program was configured, and the end shows why it failed. */
+const keptCharacters = { start: 2 ** 16, end: 2 ** 19 };
+
+/** The standard error of a connector program, in bounded memory. */
+export class ProgramLog {
+  #start = "";
+  #end = "";
+  #omitted = 0;
+
+  add(text: string): void {
+    const free = keptCharacters.start - this.#start.length;
+    this.#start += text.slice(0, free);
+    this.#end += text.slice(free);
+    if (this.#end.length <= 2 * keptCharacters.end) return;
+    this.#omitted += this.#end.length - keptCharacters.end;
+    this.#end = this.#end.slice(-keptCharacters.end);
+  }
+
+  get text(): string {
+    const gap = this.#omitted === 0 ? "" : `\norrery: ${this.#omitted} characters are omitted\n`;
+    return this.#start + gap + this.#end;
+  }
+
+  /** Describes the end of a program whose output has closed. */
+  describeExit(): string {
+    const lines = this.text.trimEnd().split("\n");
+    const code = lines.at(-1)?.startsWith(exitMarker) ? lines.pop()?.slice(exitMarker.length) : undefined;
+    // With cgroup v2, the kernel kills all processes of a container together, so the exit code is not reported.
+    if (code === undefined || code === "137") return "was killed or closed its output, as when it runs out of memory";
+    // Go, Node.js, Rust and Java print the reason before the stack trace, and Python prints it last.
+    const reasons = lines
+      .slice(-100)
+      .filter((line) => /^(panic|fatal error|thread .* panicked|\S*(Error|Exception))\b/.test(line));
+    const reason = reasons.at(-1) ?? lines.findLast((line) => line.trim() !== "");
+    return `exited with code ${code}${reason === undefined ? "" : ` (${reason.trim()})`}`;
+  }
+}
