@@ -109,7 +109,7 @@ export async function placeBusybox(root: string, { home, signal }: ImageBuildCon
  *
  * @throws InputError if the path cannot be read
  */
-export async function hashUserFiles(source: string, field = "network.image.files"): Promise<string> {
+export async function hashUserFiles(source: string, field = "image.files"): Promise<string> {
   try {
     const path = await realpath(source);
     const info = await stat(path);

@@ -123,6 +123,11 @@ const tooLargeError = (path: string, bytes: number, at: string, fix: string): In
 
 /** Returns the source of a connector module, bundled with its imports and compressed if necessary. */
 function prepareConnectorModule(path: string, bytes: Buffer, at: string, asProgram: string): string {
+  if (/\.(py|go|rs|rb|pl|php|java|sh)$/.test(path)) {
+    const fix =
+      "Run it as a program, with `connector: {image, command}`. `orrery new connector-python` writes an example.";
+    throw fileInputError(at, `${path} is not a JavaScript or TypeScript module.`, fix);
+  }
   try {
     const text = decodeText(bytes, path);
     const isBundled = !importsOnlyBuiltins(text) || text.length > maxModuleBytes;

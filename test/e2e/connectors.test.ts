@@ -74,7 +74,7 @@ describeExtended("the examples of connector programs", () => {
     const lossy = sound
       .replace("  chain:\n", `  containers: ${proxy}\n$&`)
       .replace("call: transfer,", "$& port: lossy,");
-    await writeFile(project.file, lossy.replace(/^faults:.*/ms, ""));
+    await writeFile(project.file, lossy.replace(/^faults:.*/ms, "objectives: [{metric: lost_transactions, max: 0}]"));
     const outcome = await project.run();
     expectVerdict(outcome, "fail");
     expect(outcome.summary.metrics.lost_transactions).toBeGreaterThan(10);

@@ -29,6 +29,8 @@ export class ProgramLog {
     const code = lines.at(-1)?.startsWith(exitMarker) ? lines.pop()?.slice(exitMarker.length) : undefined;
     // With cgroup v2, the kernel kills all processes of a container together, so the exit code is not reported.
     if (code === undefined || code === "137") return "was killed or closed its output, as when it runs out of memory";
+    const missing = code === "127" && /[^ ]+(?=: not found$)/.exec(lines.findLast(Boolean) ?? "")?.[0];
+    if (missing) return `cannot be started, because its image has no program ${missing}`;
     // Go, Node.js, Rust and Java print the reason before the stack trace, and Python prints it last.
     const reasons = lines
       .slice(-100)

@@ -179,7 +179,7 @@ export class ProgramSession {
     try {
       message = parseExactJson(line);
     } catch {
-      return "wrote a line that is not JSON to its standard output";
+      return "wrote a line that is not JSON to its standard output, where no logs belong";
     }
     if (!this.#isReady) return this.#receiveFirst(message);
     const { data: answer } = answerSchema.safeParse(message);

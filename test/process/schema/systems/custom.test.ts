@@ -29,6 +29,10 @@ test("embeds files included with !file, along with their imports, so that the re
   await expect(loadExperiment(file, { "network.connector": "!file other.js" })).rejects.toThrow(
     /--set: cannot bundle .*other\.js for the drivers: 'not-installed' cannot be found/,
   );
+  await writeFile(join(folder, "other.py"), "import json\n");
+  await expect(loadExperiment(file, { "network.connector": "!file other.py" })).rejects.toThrow(
+    /other\.py is not a JavaScript or TypeScript module\. Run it as a program/,
+  );
   await rm(join(folder, "own.js"));
   await expect(loadExperiment(file)).rejects.toThrow(/own\.yaml:\d+: !file names a file that cannot be read: ENOENT/);
 });

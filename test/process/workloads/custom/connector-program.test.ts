@@ -79,7 +79,11 @@ test.each([
   ["crash", /worker 0 exited with code 1 \(RangeError: the nonce is negative for \[redacted\]\)/, /RangeError/],
   ["start", /^The connector exited with code 1 \(Error: the wallet cannot be opened\)/, /connector-program\.js:\d+/],
   ["hang", /worker 0 hung: it did not answer a probe within 10 s/, /greeting/],
-  ["malformed", /not JSON to its standard output: connected to member-0/, /connected to member-0/],
+  [
+    "malformed",
+    /not JSON to its standard output, where no logs belong: connected to member-0/,
+    /connected to member-0/,
+  ],
   ["oversized", /wrote an answer of more than 16 MiB/, /greeting/],
   ["busy", /worker 0 ran out of CPU/, /greeting/],
 ])(
@@ -98,7 +102,7 @@ test.each([
 test("a command that does not exist in the conductor's pod makes the run invalid", async () => {
   const { summary } = await runWith(fixture("none"), { ofConductor: ["no-such-connector"] });
   expect(summary.reasons).toMatchObject([
-    { text: expect.stringMatching(/^The conductor's connector exited with code 127 .*no-such-connector: not found/) },
+    { text: "The conductor's connector cannot be started, because its image has no program no-such-connector." },
   ]);
 });
 

@@ -129,6 +129,10 @@ describe("the log of a program", () => {
   test.each([
     [`panic: nil map\n\ngoroutine 1:\n\tmain.go:3\n\n${exitMarker}2\n`, "exited with code 2 (panic: nil map)"],
     [`Traceback:\n  File "a.py"\nKeyError: 'x'\n\n${exitMarker}1\n`, "exited with code 1 (KeyError: 'x')"],
+    [
+      `sh: line 0: pyhton: not found\n\n${exitMarker}127\n`,
+      "cannot be started, because its image has no program pyhton",
+    ],
     [`\n${exitMarker}0\n`, "exited with code 0"],
     [`\n${exitMarker}137\n`, "was killed or closed its output, as when it runs out of memory"],
     ["starting\n", "was killed or closed its output, as when it runs out of memory"],
