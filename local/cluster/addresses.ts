@@ -1,14 +1,14 @@
 import { createHash } from "node:crypto";
 
-/** The range that contains all addresses in this file. */
-export const clusterCidr = "198.18.0.0/15";
+/** The range that contains all addresses in this file. No route outside a pod has it. */
+export const clusterCidr = "192.0.0.0/5";
 /**
  * The pod address range. Every cluster uses the same range, because it is not visible outside the cluster's network
- * namespace.
+ * namespace. It is a private range, as on other clusters: Ethereum's discovery ignores peers in special-purpose ranges.
  */
-export const podCidr = "198.18.0.0/20";
+export const podCidr = "192.168.0.0/20";
 /** The first and last addresses that can be assigned to a pod. */
-export const podRange = { rangeStart: "198.18.0.1", rangeEnd: "198.18.15.254" } as const;
+export const podRange = { rangeStart: "192.168.0.1", rangeEnd: "192.168.15.254" } as const;
 /** The Service address range, which is the same in every cluster. */
 export const serviceCidr = "198.19.0.0/17";
 /** The address of the `kubernetes` Service. Kubernetes always assigns it the first address of the range. */

@@ -97,7 +97,7 @@ describe.skipIf(!shared.available)("pods on the local cluster", () => {
       })();
     `;
     const lines = (await runScript(cluster, { name: "resolver", namespace, script })).split("\n");
-    expect(lines.slice(0, 2).every((address) => /^198\.18\.\d+\.\d+$/.test(address))).toBe(true);
+    expect(lines.slice(0, 2).every((address) => /^192\.168\.\d+\.\d+$/.test(address))).toBe(true);
     expect(new Set(lines.slice(0, 2)).size).toBe(2);
     expect(lines[2]).toBe("ENOTFOUND");
   });
