@@ -1,4 +1,4 @@
-# The logic is in `orrery ci run` (ci/README.md). Inputs reach the scripts only as environment variables.
+# The logic is in `orrery ci run` (docs/guides/ci.md). Inputs reach the scripts only as environment variables.
 name: Orrery
 description: Run experiments or studies on kind, and report the verdict
 

@@ -1,11 +1,13 @@
 import { versionsOf } from "../schema/actions/upgrades.ts";
 import type { Experiment } from "../schema/experiment.ts";
 import { hasCollector } from "../schema/observe/observe.ts";
+import { exposedPortsIn } from "../schema/systems/custom-ingress.ts";
 import { systemOf } from "../schema/systems/index.ts";
 import { changesLinks, hasAgentMemberFaults } from "./workload/run-spec.ts";
 
-/** Returns true if the experiment serves web UIs, which get an Ingress if the cluster has an ingress class. */
+/** Returns true if the experiment serves web UIs or exposes ports, which get an Ingress if the cluster has an ingress class. */
 export function hasPages(experiment: Experiment): boolean {
+  if (experiment.network.system === "custom" && exposedPortsIn(experiment.network).length > 0) return true;
   const section: Readonly<Record<string, unknown>> = experiment.network;
   const { pages } = systemOf(experiment.network);
   const { ingress, prometheus, traces } = experiment.observe;

@@ -4,7 +4,7 @@ import { restrictedContainer, restrictedPod, spreadOverNodes } from "../componen
 import { images } from "../images/table.ts";
 import { type ClusterSettings, tagsOf } from "./settings.ts";
 
-/** The name of the IngressClass. Users pass it as `-T ingressClass=traefik` (see README.md). */
+/** The name of the IngressClass. Users pass it as `-T ingressClass=traefik` (see docs/guides/eks.md). */
 export const ingressClass = "traefik";
 const image = images.ingress.upstream;
 const name = "traefik";

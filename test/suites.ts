@@ -380,6 +380,18 @@ export const suites = {
     setup: ["cluster"],
     covers: ["presets/evm", "checkers/state", "components/custom/preset-accounts.ts", "examples/{,setup/}geth-*"],
   },
+  /** The Pulumi tutorial: a chain with a bootnode, a web app behind an Ingress, and its dashboard. */
+  stack: {
+    level: "all",
+    include: e2e("evm-stack"),
+    setup: ["cluster", "browser"],
+    covers: [
+      "docs/getting-started/first-stack.md",
+      "examples/{,setup/}evm-stack*",
+      "components/{kubernetes/ingress,custom/exposed-ports,observability/dashboards}.ts",
+      "{stacks/component/ingress-urls,targets/ingress-url,workloads/conductor/metrics}.ts",
+    ],
+  },
   /** The `cosmos` preset on four releases of wasmd, which take half an hour to build. */
   cosmos: {
     level: "all",

@@ -1,6 +1,6 @@
 # What a pull request would change in a cluster on EKS, by Pulumi and the state of its stacks. It runs the pull request's
 # own code with credentials: only for branches of this repository, in an environment whose rules say who lets it run.
-# ci/README.md says what to set up; without PREVIEW_CLUSTER it does nothing.
+# docs/guides/ci.md says what to set up; without PREVIEW_CLUSTER it does nothing.
 name: Preview on the cluster
 on:
   pull_request:

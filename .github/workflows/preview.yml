@@ -1,5 +1,5 @@
 # What a pull request would change, made without any secret: it runs the pull request's own code.
-# The comment is posted by preview-comment.yml. Other repositories call both for experiments of theirs (ci/README.md).
+# The comment is posted by preview-comment.yml. Other repositories call both for experiments of theirs (docs/guides/ci.md).
 name: Preview
 on:
   pull_request:

@@ -41,9 +41,9 @@ jobs:
       - if: matrix.part == 'readme'
         run: npm ci && npm start
       - if: matrix.part == 'readme'
-        run: npx orrery check examples/cometbft.yaml
-      - if: matrix.part == 'readme'
         run: npm test
+      - if: matrix.part == 'readme'
+        run: npx orrery check examples/cometbft.yaml
       - name: Build every image, and run the built-in systems
         if: matrix.part == 'images'
         run: |

@@ -1,10 +1,9 @@
 import { once } from "node:events";
 import { resolve } from "node:path";
-import type { KubeConfig } from "@kubernetes/client-node";
+import type { KubeConfig, V1Service } from "@kubernetes/client-node";
 import { InvalidArgumentError } from "commander";
 import { findRun } from "../../analysis/results/run-folders.ts";
-import { instanceLabel, nameLabel, orreryLabelSelector } from "../../components/kubernetes/labels.ts";
-import { ports } from "../../components/observability/names.ts";
+import { instanceLabel, orreryLabelSelector } from "../../components/kubernetes/labels.ts";
 import {
   connectToExperiment,
   listDeployedPods,
@@ -14,7 +13,7 @@ import {
 } from "../../engine/network/cluster/deployed-pods.ts";
 import { forwardPort, type PodPort } from "../../engine/network/cluster/forward.ts";
 import { ingressAddress } from "../../engine/network/cluster/ingress-address.ts";
-import { isReady, readyPodsOf } from "../../engine/network/cluster/pods.ts";
+import { isReady } from "../../engine/network/cluster/pods.ts";
 import { EnvironmentError, fileInputError } from "../../schema/errors.ts";
 import { systems } from "../../schema/systems/index.ts";
 import type { Page } from "../../schema/systems/system.ts";
@@ -35,18 +34,27 @@ interface OpenOptions extends ResultsOptions {
   readonly browser: boolean;
 }
 
-const observabilityPages = (["prometheus", "jaeger", "grafana"] as const).map((name): Page => {
-  return { name, port: ports[name], setting: `observe.${name === "jaeger" ? "traces" : name}` };
-});
+/** The name of a Service, and the setting that creates it. */
+type PageSource = Pick<Page, "name" | "setting">;
+
+const observabilityPages = ["prometheus", "jaeger", "grafana"].map((name) => ({
+  name,
+  setting: `observe.${name === "jaeger" ? "traces" : name}`,
+}));
 const networkPages = Object.values(systems).flatMap(({ pages }) =>
-  pages.map((page: Page): Page => ({ ...page, setting: `network.${page.setting}` })),
+  pages.map(({ name, setting }: Page) => ({ name, setting: `network.${setting}` })),
 );
 /** All web pages by name, each with the experiment setting that enables it. */
 const pages = new Map([...observabilityPages, ...networkPages].map((page) => [page.name, page]));
-const choices = `${[...pages.keys(), "report"].join(", ")}, or <member>:<port> with a port's name or number`;
+const choices = `${[...pages.keys(), "report"].join(", ")}, <group>-<port> for a port with an Ingress, or <member>:<port> with a port's name or number`;
+
+/** Returns the page with a name, or the port that a custom network exposes under it. */
+const pageNamed = (name: string): PageSource | undefined =>
+  pages.get(name) ??
+  (/^[a-z][a-z0-9]*(-+[a-z0-9]+)+$/.test(name) ? { name, setting: "`ingress` for that port" } : undefined);
 
 function parsePage(text: string): string {
-  if (pages.has(text) || text === "report" || /^[^:]+:[^:]+$/.test(text)) return text;
+  if (pageNamed(text) !== undefined || text === "report" || /^[^:]+:[^:]+$/.test(text)) return text;
   throw new InvalidArgumentError(`Allowed choices are ${choices}.`);
 }
 
@@ -61,7 +69,7 @@ export const command = deployedCommand()
   .action(async (name: string, argument: string | undefined, options: OpenOptions) => {
     const session = openSession(options);
     const experiment = argument ?? options.experiment;
-    const page = pages.get(name);
+    const page = pageNamed(name);
     if (page !== undefined) await openPage(page, experiment, options, session);
     else if (name === "report") await openReport(experiment, options, session);
     else await openMemberPort(name, experiment, options, session);
@@ -99,21 +107,22 @@ async function openReport(run: string | undefined, options: OpenOptions, { conso
  * interrupted.
  */
 async function openPage(
-  page: Page,
+  page: PageSource,
   argument: string | undefined,
   options: OpenOptions,
   session: CommandSession,
 ): Promise<void> {
   const { console } = session;
   const { config, experiment } = await connectToExperiment(argument, options);
-  const namespace = await findPageNamespace(config, page, experiment);
+  const service = await findService(config, page, experiment);
+  const namespace = service.metadata?.namespace ?? "";
   const served = await ingressAddress(config, namespace, page.name);
   if (served !== undefined) {
     console.result(served, { url: served, namespace });
     if (options.browser && console.terminal) openInBrowser(served, console);
     return;
   }
-  const pod = await readyPod(config, page, namespace);
+  const pod = await readyPod(config, service);
   await forwardUntilInterrupted(config, pod, options, session, async (url) => {
     const address = page.name === "jaeger" ? await jaegerAddress(url, console) : url;
     console.result(address, { url: address, namespace });
@@ -140,27 +149,36 @@ async function forwardUntilInterrupted(
   }
 }
 
-/** Returns any ready pod that serves the page. All such pods serve the same content. */
-async function readyPod(config: KubeConfig, { name, port }: Page, namespace: string): Promise<PodPort> {
-  const pod = (await readyPodsOf(config, namespace, name))[0]?.metadata?.name;
-  if (pod !== undefined) return { namespace, pod, port };
+/** Returns any ready pod behind the Service. All such pods serve the same content. */
+async function readyPod(config: KubeConfig, { metadata, spec }: V1Service): Promise<PodPort> {
+  const { name, namespace = "" } = metadata ?? {};
+  const labelSelector = Object.entries(spec?.selector ?? {})
+    .map((label) => label.join("="))
+    .join();
+  const { items } = await coreApi(config).listNamespacedPod({ namespace, labelSelector });
+  const pod = items.find(isReady)?.metadata?.name;
+  const port = spec?.ports?.find((one) => one.name === "http")?.port;
+  if (pod !== undefined && port !== undefined) return { namespace, pod, port };
   throw new EnvironmentError(
-    `No pod of the ${name} in ${namespace} is ready.`,
+    `No pod of ${name} in ${namespace} is ready.`,
     `\`orrery pods --namespace ${namespace}\` shows why.`,
   );
 }
 
 /**
- * Returns the namespace of the Service that serves a page, found by its labels.
+ * Returns the Service that serves a page.
  *
  * @throws InputError if no namespace has the Service, or if several do and no experiment was specified
  */
-async function findPageNamespace(config: KubeConfig, { name, setting }: Page, experiment?: string): Promise<string> {
-  const ofExperiment = experiment === undefined ? "" : `,${instanceLabel}=${experiment}`;
-  const labelSelector = `${orreryLabelSelector},${nameLabel}=${name}${ofExperiment}`;
-  const { items } = await coreApi(config).listServiceForAllNamespaces({ labelSelector });
+async function findService(config: KubeConfig, { name, setting }: PageSource, experiment?: string): Promise<V1Service> {
+  const labelSelector = `${orreryLabelSelector}${experiment === undefined ? "" : `,${instanceLabel}=${experiment}`}`;
+  const found = await coreApi(config).listServiceForAllNamespaces({
+    labelSelector,
+    fieldSelector: `metadata.name=${name}`,
+  });
+  const items = found.items.filter(({ spec }) => spec?.ports?.some((port) => port.name === "http"));
   const [only] = items;
-  if (items.length === 1 && only?.metadata?.namespace !== undefined) return only.metadata.namespace;
+  if (items.length === 1 && only !== undefined) return only;
   if (items.length > 1) {
     const names = items.map(({ metadata }) => metadata?.labels?.[instanceLabel]).join(", ");
     throw fileInputError(name, `several experiments have ${name}.`, `Specify one of them: ${names}.`);

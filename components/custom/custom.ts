@@ -22,6 +22,7 @@ import {
   type GroupPlan,
   planGroups,
 } from "./custom-plan.ts";
+import { exposePorts } from "./exposed-ports.ts";
 import { planGroupEndpoints } from "./group-endpoints.ts";
 import {
   configMapDataOf,
@@ -47,6 +48,7 @@ import { copyUserSecrets, secretCopies } from "./user-secrets.ts";
  * It creates a NetworkPolicy and, for each group, a StatefulSet, a headless Service, a PodDisruptionBudget, and a
  * ConfigMap if the group has files. It creates a Job each for `setup`, the start time and `afterStart`, and a Service for
  * each stable address, if the network has them. With a preset that signs transactions, it creates a Secret and a ConfigMap for the accounts.
+ * Each port in an `ingress` field gets a Service, an Ingress and a NetworkPolicy.
  * Cost per pod: the CPU, memory and storage in the experiment's `network` section.
  */
 export class CustomNetwork extends pulumi.ComponentResource {
@@ -124,6 +126,7 @@ export class CustomNetwork extends pulumi.ComponentResource {
       ],
       egress: [toDns, { to: [network], ports: [...tcpPorts, ...udpPorts] }],
     });
+    exposePorts(name, args, (group) => program.only(groupLabel(group)), this);
 
     const needs = [...sets, ...started, traffic];
     const jobs = saved

@@ -1,3 +1,4 @@
+import { scrapeIntervalMs } from "../../schema/results/telemetry-files.ts";
 import { systems } from "../../schema/systems/index.ts";
 import type { Series } from "../../schema/systems/system.ts";
 import { configPath } from "./names.ts";
@@ -10,6 +11,8 @@ interface Panel {
   readonly queries: Readonly<Record<string, string>>;
   /** The Grafana unit identifier. */
   readonly unit: string;
+  /** True if the axis does not start at 0, because the values are large and differ little. */
+  readonly isOffset?: true;
 }
 
 interface Dashboard {
@@ -51,6 +54,55 @@ const runDashboard: Dashboard = {
   ],
 };
 
+const heads = "max by (member) (orrery_chain_head_height)";
+
+/** The dashboard of any network with blocks. The first driver reads these values during a run, so members need no metrics. */
+const chainDashboard: Dashboard = {
+  uid: "orrery-chain",
+  title: "Chain",
+  panels: [
+    { title: "Head height", unit: "none", isOffset: true, queries: { "{{member}}": heads } },
+    {
+      title: "Final height",
+      unit: "none",
+      isOffset: true,
+      queries: { "{{member}}": "max by (member) (orrery_chain_final_height)" },
+    },
+    {
+      title: "Blocks behind the highest head",
+      unit: "none",
+      queries: { "{{member}}": `scalar(max(orrery_chain_head_height)) - ${heads}` },
+    },
+    {
+      title: "Blocks that are not final yet",
+      unit: "none",
+      queries: { "{{member}}": "max by (member) (orrery_chain_head_height - orrery_chain_final_height)" },
+    },
+    {
+      title: "Block interval, or time since the last block",
+      unit: "s",
+      queries: { interval: "max(orrery_chain_block_interval_seconds)" },
+    },
+    {
+      title: "Transactions per second",
+      unit: "short",
+      queries: { included: "sum(rate(orrery_chain_transactions_total[15s]))" },
+    },
+  ],
+};
+
+/** Marks the periods of the faults in all panels of a dashboard. */
+const faultAnnotations = {
+  name: "Faults",
+  datasource: { type: "prometheus", uid: "prometheus" },
+  enable: true,
+  iconColor: "red",
+  expr: "max by (run, fault, kind) (orrery_fault_active)",
+  step: `${scrapeIntervalMs / 1000}s`,
+  titleFormat: "{{kind}}",
+  textFormat: "fault {{fault}} of run {{run}}",
+};
+
 /** One dashboard for each system that defines system-specific series. */
 const systemDashboards: Dashboard[] = Object.values(systems)
   .filter(({ series }) => series.length > 0)
@@ -62,7 +114,7 @@ const systemDashboards: Dashboard[] = Object.values(systems)
  * @param prometheus The base URL of Prometheus inside the cluster
  */
 export function grafanaFiles(prometheus: string): Readonly<Record<string, string>> {
-  const all = [runDashboard, ...systemDashboards];
+  const all = [runDashboard, chainDashboard, ...systemDashboards];
   const datasource = { name: "Prometheus", uid: "prometheus", type: "prometheus", url: prometheus, isDefault: true };
   const provider = {
     name: "orrery",
@@ -87,13 +139,14 @@ function grafanaModel({ uid, title, panels }: Dashboard) {
     schemaVersion: 39,
     time: { from: "now-15m", to: "now" },
     refresh: "5s",
+    annotations: { list: [faultAnnotations] },
     panels: panels.map((panel, index) => ({
       id: index + 1,
       type: "timeseries",
       title: panel.title,
       datasource: { type: "prometheus", uid: "prometheus" },
       gridPos: { x: (index % 2) * 12, y: Math.floor(index / 2) * 8, w: 12, h: 8 },
-      fieldConfig: { defaults: { unit: panel.unit, min: 0 }, overrides: [] },
+      fieldConfig: { defaults: { unit: panel.unit, ...(!panel.isOffset && { min: 0 }) }, overrides: [] },
       targets: Object.entries(panel.queries).map(([legend, expr], target) => ({
         refId: String.fromCharCode(65 + target),
         expr,

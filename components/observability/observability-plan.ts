@@ -1,4 +1,5 @@
 import type { Observe } from "../../schema/observe/observe.ts";
+import { ingressControllerOf } from "../kubernetes/ingress.ts";
 import { ipRange, pods, tcp, toDns } from "../kubernetes/network-policy.ts";
 import { dataVolume } from "../kubernetes/pod.ts";
 import type { SizedVolume } from "../kubernetes/stored-data.ts";
@@ -31,8 +32,7 @@ const podsOf = ({ experiment }: ObservabilityScope, part: string) => pods(observ
  * ingress controller in any namespace.
  */
 function webUiClients({ target, observe }: ObservabilityScope) {
-  const ingress = observe.ingress !== undefined && target.ingressClass !== undefined;
-  return [ipRange(target.apiServerCidr), ...(ingress ? [{ namespaceSelector: {} }] : [])];
+  return [ipRange(target.apiServerCidr), ...(observe.ingress === undefined ? [] : ingressControllerOf(target))];
 }
 
 /**

@@ -1,8 +1,7 @@
-import * as k8s from "@pulumi/kubernetes";
-import * as pulumi from "@pulumi/pulumi";
+import type * as k8s from "@pulumi/kubernetes";
 import { honestMembers } from "../../schema/network/validators.ts";
 import { racecoursePage as page, type RacecourseSection } from "../../schema/systems/quorum-racecourse.ts";
-import { notAwaited } from "../kubernetes/await.ts";
+import { createIngress, ingressControllerOf } from "../kubernetes/ingress.ts";
 import { ipRange, pods, tcp, toDns } from "../kubernetes/network-policy.ts";
 import {
   containerOf,
@@ -37,11 +36,11 @@ export function createRacecourse(scope: QuorumScope, web: RacecourseSection): k8
   });
   const accounts = program.secret("accounts", `${page.name}-accounts`, { "group-key": scope.keys.racecourse });
   program.service("service", page.name, { ports: [{ name: "http", port: page.port, targetPort: "http" }] });
-  createIngress(scope, program, web);
-  // The ingress controller may run in any namespace.
-  const viewers = args.target.ingressClass === undefined ? [] : [{ namespaceSelector: {} }];
+  createIngress(`${scope.name}-racecourse-ingress`, { ...web, name: page.name, program, target: args.target }, parent);
   program.allow("traffic", {
-    ingress: [{ from: [ipRange(args.target.apiServerCidr), ...viewers], ports: tcp(page.port) }],
+    ingress: [
+      { from: [ipRange(args.target.apiServerCidr), ...ingressControllerOf(args.target)], ports: tcp(page.port) },
+    ],
     egress: [toDns, { to: [pods(nodes.selector)], ports: tcp(ports.rpc) }],
   });
   nodes.allow("racecourse-to-nodes", {
@@ -74,36 +73,4 @@ export function createRacecourse(scope: QuorumScope, web: RacecourseSection): k8
       volumes: [secretVolume("accounts", accounts.metadata.name)],
     }),
   });
-}
-
-/**
- * Creates the Ingress, or warns if the target has no ingress class. `orrery open racecourse` opens the page on any
- * target.
- */
-function createIngress({ name, args, parent }: QuorumScope, program: Program, web: RacecourseSection): void {
-  const { ingressClass } = args.target;
-  if (ingressClass === undefined) {
-    const reason = `the target ${args.target.name} has no ingress class: the racecourse has no Ingress`;
-    pulumi.log.warn(`${reason}. \`orrery open racecourse\` opens it.`, parent);
-    return;
-  }
-  const host = web.host === undefined ? {} : { host: web.host };
-  const backend = { service: { name: page.name, port: { name: "http" } } };
-  new k8s.networking.v1.Ingress(
-    `${name}-racecourse-ingress`,
-    {
-      // Assigning an address can take minutes, and runs do not need one.
-      metadata: { ...program.metadata(page.name), annotations: notAwaited },
-      spec: {
-        ingressClassName: ingressClass,
-        rules: [{ ...host, http: { paths: [{ path: "/", pathType: "Prefix", backend }] } }],
-        ...(web.tls === undefined || web.host === undefined
-          ? {}
-          : {
-              tls: [{ hosts: [web.host], ...(web.tls.secret === undefined ? {} : { secretName: web.tls.secret }) }],
-            }),
-      },
-    },
-    { parent },
-  );
 }

@@ -51,6 +51,16 @@ export const diagnosticsRequestSchema = z.strictObject({
 export type DiagnosticsRequest = z.output<typeof diagnosticsRequestSchema>;
 export const timeReplySchema = z.strictObject({ receivedAtMs: z.number(), sentAtMs: z.number() });
 
+const blockProgressSchema = z.strictObject({
+  /** The pods that respond. `final` is absent until a pod has a final block. */
+  pods: z.array(z.strictObject({ pod: z.string(), head: z.number(), final: z.number().optional() })),
+  /** The transactions in the blocks of the run. Absent until a block has listed its transactions. */
+  transactions: z.int().min(0).optional(),
+  /** The time between the last two blocks, or since the last block if that is longer. */
+  blockIntervalMs: z.number().optional(),
+});
+export type BlockProgress = z.output<typeof blockProgressSchema>;
+
 export const progressSchema = z.strictObject({
   phase: z.enum(phaseNames),
   /** Operations since the shared start. */
@@ -71,6 +81,8 @@ export const progressSchema = z.strictObject({
    * has blocks.
    */
   heights: z.array(z.number().nullable()).optional(),
+  /** What the conductor exports to Prometheus about the chain. It is reported together with `heights`. */
+  blocks: blockProgressSchema.optional(),
   /** Present once the worker's measured load has ended. `waitsFor` is the first subject that has not recovered yet. */
   recovery: z
     .strictObject({

@@ -42,7 +42,8 @@ export function containersOf(pod: GroupSection, group: string): [ContainerSectio
   return [{ ...pod, name: pod.containerName ?? group, place }, ...further];
 }
 
-const groupsIn = (network: PodSections): (readonly [group: string, pod: GroupSection])[] => [
+/** Returns the sections of the members and of all groups, with their names. */
+export const groupsIn = (network: PodSections): (readonly [group: string, pod: GroupSection])[] => [
   [memberGroup, network],
   ...Object.entries(network.groups),
 ];

@@ -3,6 +3,7 @@ import { ExpressionLanguage, templateField } from "../expressions/templates.ts";
 import { plainText } from "../files/plain-text.ts";
 import { assembledImage, assemblySchema } from "../images/assembled-image.ts";
 import { folderImage } from "../images/folder-image.ts";
+import { ingressFields } from "../network/ingress.ts";
 import { volumeSourceField } from "../saved/fields.ts";
 import { cpuSchema, sizeSchema } from "../units.ts";
 import { secretPath } from "./system.ts";
@@ -44,8 +45,12 @@ export const secretValue = z.strictObject({
 
 export const absolutePath = z.string().regex(/^\/[^:]*[^/:]$/, { error: "a path begins with / and ends with a name" });
 
+const builtInImage = z.strictObject({
+  builtIn: z.enum(["racecourse"]).meta({ description: "One of Orrery's own programs: the web app for EVM chains." }),
+});
+
 export const image = z
-  .union([z.string().min(1), assemblySchema, z.strictObject({ build: z.string().min(1) })], {
+  .union([z.string().min(1), assemblySchema, z.strictObject({ build: z.string().min(1) }), builtInImage], {
     error:
       'an image is a reference, "registry.example/node:1.2", or is built from a folder, {build: ./node}, from packages, {packages: [etcd-server]}, or from a Go program, {go: example.com/cmd/node@v1.2.3}',
   })
@@ -56,8 +61,10 @@ export const image = z
   });
 
 /** Returns the name of an image that Orrery builds. */
-export const builtImageName = (written: Exclude<z.output<typeof image>, string>): string =>
-  "build" in written ? folderImage(written.build) : assembledImage(written);
+export function builtImageName(written: Exclude<z.output<typeof image>, string>): string {
+  if ("builtIn" in written) return written.builtIn;
+  return "build" in written ? folderImage(written.build) : assembledImage(written);
+}
 
 /** The fields that define a pod's program, other than its image. */
 export const programFields = {
@@ -92,7 +99,8 @@ const port = z.union([
     .refine((text) => !(Number.parseInt(text, 10) > 65_535), { error: "the highest port is 65535" }),
 ]);
 
-const portsByName = z.record(z.string().regex(/^[a-z]([a-z0-9-]{0,13}[a-z0-9])?$/), port);
+const portName = z.string().regex(/^[a-z]([a-z0-9-]{0,13}[a-z0-9])?$/);
+const portsByName = z.record(portName, port);
 
 /** A relative path that stays inside its folder. */
 export const innerPathPattern = /^(?!\/)(?!(.*\/)?\.\.?(\/|$)).*[^/]$/;
@@ -243,6 +251,14 @@ export const podFields = {
     .meta({
       description: "Further containers of each pod, by name. A pod is ready when all its containers are.",
       examples: [{ consensus: { image: "registry.example/client:1.2", ports: { beacon: 9596 } } }],
+    }),
+  ingress: z
+    .record(portName, z.strictObject(ingressFields))
+    .optional()
+    .meta({
+      description:
+        "HTTP ports that get an Ingress, by their names in `ports`. Requests and WebSockets go to any ready pod. Only one port of a network can omit `host`.",
+      examples: [{ http: {}, rpc: { host: "rpc.example.org" } }],
     }),
   init: z
     .array(initContainer)

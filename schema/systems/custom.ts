@@ -29,6 +29,7 @@ import {
   podPortsOf,
 } from "./custom-containers.ts";
 import { connectorUdpPorts, groupProblems, groupRequestsIn, podGroupsOf, readDestinationsOf } from "./custom-groups.ts";
+import { exposedPortProblems } from "./custom-ingress.ts";
 import { customLayout } from "./custom-layout.ts";
 import { builtImageName, cpuLimitOf, environment, image, podFields, portsFor, programFields } from "./custom-pods.ts";
 import { accountProblems, presetClientOf, presetOf, presetOperationsIn } from "./custom-preset.ts";
@@ -300,6 +301,7 @@ export const custom = defineSystem({
     ...groupProblems(section),
     ...setupProblems(section, containersIn(section)),
     ...containerProblems(section),
+    ...exposedPortProblems(section),
   ],
   loadProblems: ({ chain }, load) => accountProblems(chain, load),
   warnings: (section) => [...containerWarnings(section), ...roundingWarnings(section)],

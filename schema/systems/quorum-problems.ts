@@ -7,6 +7,7 @@ import {
   valueRange,
 } from "../advice/fixes.ts";
 import type { FaultKind } from "../faults/faults.ts";
+import { ingressProblems } from "../network/ingress.ts";
 import { gasProblems } from "./quorum-gas-costs.ts";
 import {
   contractLimitMs,
@@ -17,7 +18,6 @@ import {
   supportedPrivacyModes,
   validatorCount,
 } from "./quorum-network.ts";
-import { racecourseProblems } from "./quorum-racecourse.ts";
 import { twinProblems } from "./quorum-twins.ts";
 import type { Load } from "./system.ts";
 
@@ -131,7 +131,7 @@ export function networkProblems(section: Network): ValidationFinding[] {
     ),
     ...addressProblems(section),
     ...twinProblems(section),
-    ...racecourseProblems(section.racecourse),
+    ...ingressProblems(section.racecourse, "network.racecourse"),
   ];
 }
 

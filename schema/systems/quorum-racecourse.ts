@@ -1,5 +1,5 @@
 import { z } from "zod";
-import type { ValidationFinding } from "../advice/fixes.ts";
+import { ingressFields } from "../network/ingress.ts";
 
 /** The Racecourse web page. It uses the same port as the original Racecourse app. */
 export const racecoursePage = { name: "racecourse", port: 3000, setting: "racecourse" } as const;
@@ -12,46 +12,8 @@ export const racecourseSchema = z
       unit: "pods",
     }),
     players: z.int().min(1).max(32).default(4).meta({ description: "Players to choose from.", unit: "accounts" }),
-    host: z
-      .string()
-      .regex(/^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*$/, {
-        error: "a host name consists of lower-case labels separated by dots",
-      })
-      .max(200)
-      .optional()
-      .meta({
-        description: "Host name to serve the page on. Default: any name that resolves to the ingress.",
-        examples: ["racecourse.example.org"],
-      }),
-    tls: z
-      .strictObject({
-        secret: z
-          .string()
-          .regex(/^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/, { error: "not a valid Secret name" })
-          .max(253)
-          .optional()
-          .meta({
-            description:
-              "Secret in the experiment's namespace with the certificate and key. Default: the ingress controller's certificate.",
-            examples: ["racecourse-tls"],
-          }),
-      })
-      .optional()
-      .meta({ description: "Serve the page over TLS; needs a host." }),
+    ...ingressFields,
   })
   .meta({ description: "The web app: races whose bets are transactions, shown in a browser through the ingress." });
 
 export type RacecourseSection = z.output<typeof racecourseSchema>;
-
-/** Returns the problems that involve several fields of the section. */
-export function racecourseProblems(section: RacecourseSection | undefined): ValidationFinding[] {
-  return section?.tls !== undefined && section.host === undefined
-    ? [
-        {
-          path: "network.racecourse.tls",
-          rule: "a certificate needs a host, and none is set.",
-          fix: [{ "network.racecourse.host": "race.example.org" }, { "network.racecourse.tls": null }],
-        },
-      ]
-    : [];
-}

@@ -5,6 +5,7 @@ import type { Endpoint } from "../../schema/run/spec.ts";
 import type { ComponentSteps } from "./async-component.ts";
 import { AsyncComponent } from "./async-component.ts";
 import type { DeclaredNetwork } from "./declare-network.ts";
+import { ingressUrls } from "./ingress-urls.ts";
 
 /** The outputs of a deployed network. */
 export class NetworkResource<Data extends DeclaredNetwork = DeclaredNetwork> extends AsyncComponent<Data> {
@@ -25,7 +26,7 @@ export class NetworkResource<Data extends DeclaredNetwork = DeclaredNetwork> ext
   readonly services = this.output((network) => childrenOf(network, k8s.core.v1.Service));
   /** The StatefulSets, by their names in the namespace. */
   readonly statefulSets = this.output((network) => childrenOf(network, k8s.apps.v1.StatefulSet));
-  /** The URLs that Ingresses serve, by the name of the Service. */
+  /** The URLs that Ingresses serve, by the name of the Service, such as `web-http` for the port `http` of the group `web`. */
   readonly urls = this.output(ingressUrls);
 
   constructor(type: string, name: string, steps: ComponentSteps<Data>, opts?: pulumi.ComponentResourceOptions) {
@@ -42,14 +43,4 @@ function childrenOf<Child>(
   return pulumi
     .output(found.map(({ props, resource }) => [props.metadata.name, resource]))
     .apply((entries): Record<string, Child> => Object.fromEntries(entries));
-}
-
-function ingressUrls({ children }: DeclaredNetwork): pulumi.Output<Record<string, string>> {
-  const ingresses = children.filter(({ resource }) => k8s.networking.v1.Ingress.isInstance(resource));
-  const specs: k8s.types.output.networking.v1.IngressSpec[] = ingresses.map(({ props }) => props.spec);
-  const urlsOf = ({ rules, tls }: (typeof specs)[number]) =>
-    rules.flatMap(({ host, http }) =>
-      host ? [[http.paths[0]?.backend.service.name, `${tls ? "https" : "http"}://${host}/`]] : [],
-    );
-  return pulumi.output(specs).apply((all): Record<string, string> => Object.fromEntries(all.flatMap(urlsOf)));
 }

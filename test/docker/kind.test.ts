@@ -7,6 +7,7 @@ import { linkFaultKinds } from "../../schema/faults/link-faults.ts";
 import { parseExperiment } from "../../schema/load.ts";
 import { zoneLabel } from "../../schema/placement/zones.ts";
 import { expectExecAndOpen } from "../support/member-access.ts";
+import { linkedProject, openPulumiStack } from "../support/pulumi-project.ts";
 import { parseRun } from "../support/run-experiment.ts";
 import { expectVerdict, measure } from "../support/verdict.ts";
 import {
@@ -30,13 +31,14 @@ const worker = `${cluster}-worker`;
 const worker2 = `${cluster}-worker2`;
 const zones = { [controlPlane]: "a", [worker]: "b", [worker2]: "c" };
 const cometbft = resolve("examples/cometbft.yaml");
+const evmStack = resolve("examples/evm-stack.yaml");
 const loadStartText = "driver workers have joined";
 
 const fixtureOptions = {
   name: "kind-trial",
   tools: ["kind", "kubectl"],
   images: ["fault-agent", "mesh"],
-  files: [cometbft],
+  files: [cometbft, evmStack],
 } as const;
 
 test("the setup steps of this suite that do not need Docker succeed", async () => {
@@ -112,6 +114,19 @@ describeWithDocker("kind", () => {
 
   test("the Pulumi template passes with plain `pulumi up`", async () => {
     await expectTemplatePasses(fixture, "kind", { cluster, nodes: "3" });
+  });
+
+  test("evm-stack.yaml passes with plain `pulumi up`, and the URL in its outputs leads to the web app", async () => {
+    const project = await linkedProject();
+    await writeFile(join(project, "chain.yaml"), `extends: ${evmStack}\n`);
+    const { pulumi, up, outputs } = await openPulumiStack(project, "kind", fixture.env, fixture.engine.enter);
+    for (const [name, value] of Object.entries({ cluster, nodes: "3" }))
+      await pulumi("config", "set", "--path", `orrery:options.${name}`, value);
+    await up();
+    const { verdict, urls } = await outputs();
+    expect(verdict).toBe("pass");
+    const request = `fetch("${urls["web-http"]}api/state").then((response) => response.text()).then(console.log)`;
+    expect(JSON.parse(await succeed(["-e", request], process.execPath)).nodes).toMatchObject([{ up: true, peers: 3 }]);
   });
 
   test("a network that was saved on the embedded cluster passes, and can be saved again", async () => {

@@ -1,4 +1,6 @@
-import type { RunStatus } from "../../schema/run/conductor-api.ts";
+import { scrapeIntervalMs } from "../../schema/results/telemetry-files.ts";
+import type { BlockProgress, RunStatus } from "../../schema/run/conductor-api.ts";
+import { endOfFault, startOfFault } from "../../schema/run/spec.ts";
 import type { Run } from "./run.ts";
 
 type Progress = NonNullable<RunStatus["workers"][number]["progress"]>;
@@ -15,10 +17,36 @@ const workerMetrics: readonly [name: string, type: string, help: string, of: (pr
     ["latency_p99_seconds", "gauge", "p99 latency of the last second.", ({ p99Ms }) => seconds(p99Ms)],
   ];
 
-/**
- * Returns the conductor's state in the Prometheus text format. Run IDs, the only external label values, need no
- * escaping.
- */
+const unlabeled = (value: number | undefined): Sample[] => (value === undefined ? [] : [[{}, value]]);
+const byPod = (height: "head" | "final") => (blocks: BlockProgress) =>
+  blocks.pods.flatMap(({ pod, [height]: value }): Sample[] => (value === undefined ? [] : [[{ member: pod }, value]]));
+const blockMetrics: readonly [name: string, type: string, help: string, of: (blocks: BlockProgress) => Sample[]][] = [
+  ["head_height", "gauge", "Height of a member's latest block.", byPod("head")],
+  ["final_height", "gauge", "Height of a member's latest final block.", byPod("final")],
+  [
+    "transactions_total",
+    "counter",
+    "Transactions in the blocks of the run.",
+    (blocks) => unlabeled(blocks.transactions),
+  ],
+  [
+    "block_interval_seconds",
+    "gauge",
+    "Time between the last two blocks, or since the last block if that is longer.",
+    ({ blockIntervalMs }) => unlabeled(blockIntervalMs && blockIntervalMs / 1000),
+  ],
+];
+
+/** Returns the faults in progress. A short fault counts for one scrape interval, so that Prometheus sees it. */
+const activeFaults = ({ run, faults, nowMs }: RunStatus): Sample[] =>
+  faults.flatMap((fault): Sample[] => {
+    const fromMs = startOfFault(fault);
+    const isOver = fromMs === null || nowMs > Math.max(endOfFault(fault) ?? nowMs, fromMs + scrapeIntervalMs);
+    const hasFailed = !fault.applied && fault.reason !== undefined;
+    return isOver || hasFailed ? [] : [[{ run, fault: fault.index, kind: fault.kind }, 1]];
+  });
+
+/** Returns the conductor's state in the Prometheus text format. Its label values are names that need no escaping. */
 export function metricsText(runs: readonly Run[]): string {
   const statuses = runs.map((run) => run.status());
   const states = [...Map.groupBy(statuses, ({ state }) => state)];
@@ -28,6 +56,13 @@ export function metricsText(runs: readonly Run[]): string {
   const applied = statuses.flatMap(({ run, faults }) =>
     faults.map((fault): Sample => [{ run, fault: fault.index }, Number(fault.applied)]),
   );
+  const running = statuses.filter(({ state }) => state !== "complete");
+  // The last heights of a driver that no longer reports would look like a halt.
+  const watched = running.flatMap(({ run, workers, nowMs }) =>
+    workers
+      .filter(({ doneAtMs, lastSeenAtMs }) => doneAtMs === null && nowMs - (lastSeenAtMs ?? 0) < scrapeIntervalMs)
+      .flatMap(({ progress }) => (progress?.blocks === undefined ? [] : { run, blocks: progress.blocks })),
+  );
   return [
     formatMetric(
       "orrery_runs",
@@ -36,6 +71,13 @@ export function metricsText(runs: readonly Run[]): string {
       states.map(([state, found]): Sample => [{ state }, found.length]),
     ),
     formatMetric("orrery_fault_applied", "gauge", "Whether a fault is verified as applied.", applied),
+    formatMetric("orrery_fault_active", "gauge", "1 while a fault is in progress.", running.flatMap(activeFaults)),
+    ...blockMetrics.map(([name, type, help, of]) => {
+      const samples = watched.flatMap(({ run, blocks }) =>
+        of(blocks).map(([labels, value]): Sample => [{ run, ...labels }, value]),
+      );
+      return formatMetric(`orrery_chain_${name}`, type, help, samples);
+    }),
     ...workerMetrics.map(([name, type, help, of]) => {
       const samples = reports.flatMap(({ labels, progress }): Sample[] => {
         const value = of(progress);

@@ -11,6 +11,7 @@ import { type SubjectTables, subjectTables } from "../subjects/context.ts";
 import { termsOf } from "../terms.ts";
 import { BlockIndex } from "./block-index.ts";
 import { compareEarlierHistory } from "./earlier-history.ts";
+import { LiveChain } from "./live-chain.ts";
 import { rereadEntries } from "./log-reread.ts";
 import type { MemberWatch } from "./member-watch.ts";
 import { NetworkWatch } from "./network-watch.ts";
@@ -42,6 +43,7 @@ class ChainRecorder implements BuiltInRecorder {
   readonly #network: NetworkWatch;
   /** Only the first worker watches the validators. */
   readonly #validators: ValidatorWatch | undefined;
+  readonly #live = new LiveChain();
   readonly #readsEnded = new AbortController();
   #waitFromUs: number | undefined;
   #waitUntilUs = Number.POSITIVE_INFINITY;
@@ -61,6 +63,8 @@ class ChainRecorder implements BuiltInRecorder {
     this.#validators = worker.index === 0 ? new ValidatorWatch(this.#log, reader) : undefined;
     this.#index = new BlockIndex((member, height, { hash, transactions, validators }, isNew) => {
       this.#transactions.block({ height, hash }, { member, transactions }, isNew, clock.nowUs());
+      const isOfRun = height > (this.#network.startHeight ?? height);
+      if (isNew && isOfRun && worker.index === 0) this.#live.block(height, transactions, clock.nowUs());
       if (validators !== undefined) this.#validators?.block({ height, hash }, validators, clock.nowUs());
     });
     const signal = AbortSignal.any([over, this.#readsEnded.signal]);
@@ -78,6 +82,7 @@ class ChainRecorder implements BuiltInRecorder {
     if (this.#worker.index !== 0) return {};
     return {
       heights: this.#network.watched.map(({ state, head }) => (state === "silent" || head < 0 ? null : head)),
+      blocks: this.#live.progress(this.#network.watched, this.#worker.clock.nowUs()),
       ...(this.#index.conflicts.size > 0 && !this.#settings.allowsConflicts && { violation: true }),
     };
   }

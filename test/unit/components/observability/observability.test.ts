@@ -238,7 +238,7 @@ test("every configuration file has a valid ConfigMap key, and every key is mount
 test("each Grafana dashboard is a separate file, and no panel has an empty query", () => {
   const dashboards = Object.entries(dataOf("grafana")).filter(([key]) => key.endsWith(".json"));
   expect(dashboards.map(([key]) => key).sort()).toEqual(
-    ["dht", "kv", "mesh", "quorum", "run"].map((system) => `dashboards.orrery-${system}.json`),
+    ["chain", "dht", "kv", "mesh", "quorum", "run"].map((system) => `dashboards.orrery-${system}.json`),
   );
   for (const [, text] of dashboards) {
     const { panels } = JSON.parse(text) as { panels: { targets: { expr: string }[] }[] };

@@ -13,11 +13,12 @@ let items: readonly object[] = [];
 
 beforeAll(async () => {
   server = createServer((request, response) => {
-    if (request.url?.startsWith("/apis/networking.k8s.io/v1/namespaces/ns/ingresses") !== true) {
+    if (request.url?.startsWith("/apis/networking.k8s.io/v1/") !== true) {
       response.end("the page");
       return;
     }
-    expect(new URL(request.url, "http://api").searchParams.get("fieldSelector")).toBe("metadata.name=web");
+    if (request.url.includes("/namespaces/ns/"))
+      expect(new URL(request.url, "http://api").searchParams.get("fieldSelector")).toBe("metadata.name=web");
     response.setHeader("content-type", "application/json");
     response.end(JSON.stringify({ apiVersion: "networking.k8s.io/v1", kind: "IngressList", metadata: {}, items }));
   }).listen(0, "127.0.0.1");
@@ -43,6 +44,13 @@ test.each([
   ["no controller assigned an address to the Ingress", () => [ingress(undefined, [])]],
   ["the address of the Ingress does not respond", () => [ingress(undefined, [{ ip: "127.0.0.1:9" }])]],
   ["the host of the Ingress does not resolve", () => [ingress("nowhere.invalid", [{ ip: `127.0.0.1:${port}` }])]],
+  [
+    "an Ingress in another namespace has no host either",
+    () => [
+      ingress(undefined, [{ ip: `127.0.0.1:${port}` }]),
+      { ...ingress(undefined, []), metadata: { namespace: "other" } },
+    ],
+  ],
 ])("ingressAddress returns undefined if %s", async (_, ingresses) => {
   items = ingresses();
   expect(await ingressAddress(config, "ns", "web")).toBeUndefined();
