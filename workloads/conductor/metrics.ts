@@ -42,8 +42,7 @@ const activeFaults = ({ run, faults, nowMs }: RunStatus): Sample[] =>
   faults.flatMap((fault): Sample[] => {
     const fromMs = startOfFault(fault);
     const isOver = fromMs === null || nowMs > Math.max(endOfFault(fault) ?? nowMs, fromMs + scrapeIntervalMs);
-    const hasFailed = !fault.applied && fault.reason !== undefined;
-    return isOver || hasFailed ? [] : [[{ run, fault: fault.index, kind: fault.kind }, 1]];
+    return isOver ? [] : [[{ run, fault: fault.index, kind: fault.kind }, 1]];
   });
 
 /** Returns the conductor's state in the Prometheus text format. Its label values are names that need no escaping. */

@@ -29,7 +29,7 @@ test.each([
   ["has not ended", { actedAtMs: 10_000, members: [{ readyAtMs: null }] }, true],
   ["has ended", { actedAtMs: 10_000, members: [{ readyAtMs: 99_000 }] }, false],
   ["started and ended since the last scrape", { actedAtMs: 97_000, members: [{ readyAtMs: 98_000 }] }, true],
-  ["could not be applied", { actedAtMs: 10_000, applied: false, reason: "no such pod" }, false],
+  ["is not verified yet", { actedAtMs: 10_000, applied: false, reason: "it was not carried out" }, true],
 ])("a fault that %s is marked as in progress only if it is", (_, evidence, isActive) => {
   const faults = [{ index: 0, kind: "kill", applied: true, members: [], ...evidence }];
   const expected = isActive ? ['orrery_fault_active{run="r",fault="0",kind="kill"} 1'] : [];
