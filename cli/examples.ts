@@ -71,11 +71,16 @@ function exampleWithSchemaPath(file: string): string {
   return `# yaml-language-server: $schema=${schema.startsWith(".") ? schema : `./${schema}`}\n${text}`;
 }
 
-/** Returns the program and the stack files of the Pulumi template, for an experiment in the working directory. */
-export function pulumiProject(experiment: string): Map<string, string> {
+/**
+ * Returns the program and the stack files of the Pulumi template, for an experiment in the working directory. The project and the
+ * network get the `name` in the experiment's text, so that two projects share neither stacks nor a namespace.
+ */
+export function pulumiProject(experiment: string, text: string): Map<string, string> {
+  const [, own = "testnet"] = /^name: *["']?([a-z][a-z0-9-]*)/m.exec(text) ?? [];
   const names = readdirSync(examplePath("pulumi")).filter((name) => name.startsWith("Pulumi."));
   const adapt = (name: string) =>
     readExample(`pulumi/${name}`)
+      .replaceAll("testnet", own)
       .replaceAll(/\b[a-z]+\.yaml\b/g, () => experiment)
       .replace(/^template:.*/ms, "");
   return new Map([...names, "index.mts"].map((name) => [resolve(name), adapt(name)]));

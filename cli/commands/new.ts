@@ -75,7 +75,10 @@ export const command = new Command()
       }
       for (const [file, text] of await workflowFiles(project, tested, chains)) files.set(file, text);
     }
-    if (options.pulumi === true) for (const [file, text] of pulumiProject(experiment)) files.set(file, text);
+    if (options.pulumi === true) {
+      const described = files.get(resolve(experiment)) ?? (await readFile(experiment, "utf8"));
+      for (const [file, text] of pulumiProject(experiment, described)) files.set(file, text);
+    }
     requireFilesAbsent([...files.keys()]);
     const manifest = join(project, "package.json");
     const isNew = !existsSync(manifest);

@@ -100,6 +100,10 @@ async function graphOf(experiment: Experiment, options: RenderOptions, { console
   const { traits, images: names } = await planFor(chosen, { experiment });
   const { images, missing } = await findImages(chosen.module, chosen.settings, names);
   if (missing !== undefined) console.warn(missing.message);
+  if (missing !== undefined && options.target === "context")
+    console.info(
+      "these manifests are for an existing cluster; `--target local` or `--target kind` renders them for Orrery's own",
+    );
   if ("stableAddresses" in experiment.network && experiment.network.stableAddresses === true) {
     console.warn(
       "network.stableAddresses: the cluster assigns the addresses, so these manifests lack them and are for review only. To deploy, use `orrery up` or --as pulumi-operator.",

@@ -13,7 +13,7 @@ import { execute } from "../support/cli.ts";
 import { cluster } from "../support/cluster.ts";
 import { codeBlocksOf } from "../support/page-blocks.ts";
 
-const namespace = "orrery-testnet";
+const namespace = "orrery-evm-stack";
 const finalityDepth = 4;
 
 interface Series {
@@ -82,7 +82,7 @@ describe.skipIf(!cluster.available || !browser.available)("the Pulumi tutorial",
     expect(verdict).toBe("pass");
     expect(JSON.parse(await readFile(join(dirname(report), "summary.json"), "utf8")).metrics.lost_transactions).toBe(0);
     url = JSON.parse(urls)["web-http"];
-    expect((await inShell("npx orrery open web-http testnet --no-browser")).trim()).toBe(url);
+    expect((await inShell("npx orrery open web-http evm-stack --no-browser")).trim()).toBe(url);
     expect(await runNextBlock()).toContain("geth");
   }, 3_600_000); // With an empty cache, geth is compiled first.
 

@@ -42,7 +42,8 @@ test("--pulumi adds a program for the experiment, its stack files, and the packa
   const stacks = ["eks", "kind", "local", "minikube"].map((target) => `Pulumi.${target}.yaml`);
   expect(JSON.parse(stdout), stderr).toEqual(expect.arrayContaining(["mesh.yaml", "Pulumi.yaml", ...stacks]));
   const read = (name: string) => readFile(join(cwd, name), "utf8");
-  expect(await read(parse(await read("Pulumi.yaml")).main)).toContain('file: "mesh.yaml"');
+  expect(await read(parse(await read("Pulumi.yaml")).main)).toMatch(/Network\("mesh", \{\s+file: "mesh.yaml"/);
+  expect(parse(await read("Pulumi.yaml")).name).toBe("mesh");
   const { dependencies } = JSON.parse(await read("package.json"));
   expect(dependencies["@pulumi/pulumi"]).toBe(orreryPackage.dependencies["@pulumi/pulumi"]);
   expect(dependencies["@pulumi/kubernetes"]).toBe(orreryPackage.dependencies["@pulumi/kubernetes"]);
