@@ -515,6 +515,23 @@ export const mistakes: readonly Mistake[] = [
     { "network.containers.side.volume.folder": "a" },
   ],
   ["custom", upgrades({ container: "side", image: "side:2" })],
+  // schema/systems/connector-program.ts
+  ["custom", { "network.connector": 7 }, { "network.connector": { command: ["client"] } }],
+  ["custom", { "network.connector": {} }],
+  ["custom", { "network.connector": { module: "a.ts", command: ["client"] } }],
+  ["custom", { "network.connector": { command: ["client"], files: ["a"] } }, { "network.connector.files": [] }],
+  ["custom", { "network.connector": { module: "a/b.ts", files: ["c"] } }, { "network.connector.files": ["a/c"] }],
+  // schema/systems/custom-ingress.ts
+  ["custom", { "network.ingress": { web: {} } }],
+  ["custom", { "network.ports.web": 80, "network.ingress": { http: {}, web: {} } }],
+  [
+    "custom",
+    {
+      "network.ingress": { http: {} },
+      "network.groups": { members: { ports: { http: 80 }, ingress: { http: { host: "a" } } } },
+    },
+    { "network.groups": {} },
+  ],
   // schema/systems/custom-groups.ts
   ["custom", { ...sentries(), ...request({ to: "rpc" }) }],
   ["custom", { ...sentries({ ports: { rpc: 8545 } }), ...request({ to: "sentry", port: "http" }) }],

@@ -155,7 +155,7 @@ test("a copied study uses the project's modified experiment, and never replaces 
 test.each(["../examples/kv", "chain"])("`orrery new %s` fails and lists the available examples", async (name) => {
   const { code, stderr } = await orreryNew(name);
   expect([code, await readdir(cwd)]).toEqual([3, []]);
-  expect(stderr).toContain("cometbft, cometbft-sentries, cosmos,");
+  expect(stderr).toContain("cometbft, cometbft-sentries, connector-go,");
 });
 
 test.each([
