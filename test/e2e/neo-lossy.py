@@ -1,4 +1,4 @@
-"""Forwards JSON-RPC requests to the Neo node of its pod, but acknowledges every tenth transaction without forwarding it."""
+"""Forwards JSON-RPC requests to the Neo node of its pod, but acknowledges and drops every tenth transaction."""
 
 import itertools
 import json

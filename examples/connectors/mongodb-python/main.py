@@ -4,10 +4,9 @@ import asyncio
 import functools
 import os
 
+from protocol import serve
 from pymongo import AsyncMongoClient
 from pymongo.errors import NotPrimaryError, OperationFailure, PyMongoError, ServerSelectionTimeoutError
-
-from protocol import serve
 
 ALREADY_INITIALIZED = 23
 
