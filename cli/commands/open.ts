@@ -13,7 +13,7 @@ import {
 } from "../../engine/network/cluster/deployed-pods.ts";
 import { forwardPort, type PodPort } from "../../engine/network/cluster/forward.ts";
 import { ingressAddress } from "../../engine/network/cluster/ingress-address.ts";
-import { isReady } from "../../engine/network/cluster/pods.ts";
+import { isReady, readyPodsOf } from "../../engine/network/cluster/pods.ts";
 import { EnvironmentError, fileInputError } from "../../schema/errors.ts";
 import { systems } from "../../schema/systems/index.ts";
 import type { Page } from "../../schema/systems/system.ts";
@@ -152,11 +152,7 @@ async function forwardUntilInterrupted(
 /** Returns any ready pod behind the Service. All such pods serve the same content. */
 async function readyPod(config: KubeConfig, { metadata, spec }: V1Service): Promise<PodPort> {
   const { name, namespace = "" } = metadata ?? {};
-  const labelSelector = Object.entries(spec?.selector ?? {})
-    .map((label) => label.join("="))
-    .join();
-  const { items } = await coreApi(config).listNamespacedPod({ namespace, labelSelector });
-  const pod = items.find(isReady)?.metadata?.name;
+  const pod = (await readyPodsOf(config, namespace, spec?.selector ?? {}))[0]?.metadata?.name;
   const port = spec?.ports?.find((one) => one.name === "http")?.port;
   if (pod !== undefined && port !== undefined) return { namespace, pod, port };
   throw new EnvironmentError(

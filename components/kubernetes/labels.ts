@@ -30,6 +30,12 @@ export function selectorOf(owner: Owner): Record<string, string> {
   return { [nameLabel]: owner.name, [instanceLabel]: owner.instance };
 }
 
+/** Returns the `labelSelector` of an API request that matches the objects with all these labels. */
+export const labelSelectorOf = (labels: Readonly<Record<string, string>>): string =>
+  Object.entries(labels)
+    .map(([name, value]) => `${name}=${value}`)
+    .join();
+
 /** The namespace annotation that holds the time at which the network's `ttl` expires, in ISO 8601 format. */
 export const expiryAnnotation = "orrery.dev/expires";
 

@@ -91,10 +91,12 @@ const chainDashboard: Dashboard = {
   ],
 };
 
+const prometheusSource = { type: "prometheus", uid: "prometheus" };
+
 /** Marks the periods of the faults in all panels of a dashboard. */
 const faultAnnotations = {
   name: "Faults",
-  datasource: { type: "prometheus", uid: "prometheus" },
+  datasource: prometheusSource,
   enable: true,
   iconColor: "red",
   expr: "max by (run, fault, kind) (orrery_fault_active)",
@@ -144,7 +146,7 @@ function grafanaModel({ uid, title, panels }: Dashboard) {
       id: index + 1,
       type: "timeseries",
       title: panel.title,
-      datasource: { type: "prometheus", uid: "prometheus" },
+      datasource: prometheusSource,
       gridPos: { x: (index % 2) * 12, y: Math.floor(index / 2) * 8, w: 12, h: 8 },
       fieldConfig: { defaults: { unit: panel.unit, ...(!panel.isOffset && { min: 0 }) }, overrides: [] },
       targets: Object.entries(panel.queries).map(([legend, expr], target) => ({

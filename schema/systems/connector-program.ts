@@ -1,11 +1,11 @@
 /** The description of a connector that runs as a program of its own, beside the driver. */
 import { dirname, relative, resolve } from "node:path";
 import { z } from "zod";
-import { collectFindings, orMore, type ValidationFinding } from "../advice/fixes.ts";
+import { collectFindings, type ValidationFinding } from "../advice/fixes.ts";
 import { plainText } from "../files/plain-text.ts";
 import { moduleImage } from "../images/module-image.ts";
 import { cpuSchema, sizeSchema } from "../units.ts";
-import { builtImageName, image, secretValue, variableName } from "./custom-pods.ts";
+import { builtImageName, cpuLimitProblem, image, secretValue, variableName } from "./custom-pods.ts";
 
 export const connectorProgramSchema = z
   .strictObject({
@@ -69,7 +69,7 @@ export function connectorImageName({ module, files = [], image }: ConnectorProgr
 export function connectorProblems(network: ConnectorSections): ValidationFinding[] {
   const program = connectorProgramOf(network);
   if (program === undefined) return [];
-  const { command, module, files = [], cpu, cpuLimit } = program;
+  const { command, module, files = [] } = program;
   const path = "network.connector";
   const isOutside = (file: string) => relative(dirname(resolve(module ?? "")), file).split(/[\\/]/)[0] === "..";
   return collectFindings(
@@ -102,10 +102,6 @@ export function connectorProblems(network: ConnectorSections): ValidationFinding
           fix: "Move it into that folder, or link it there.",
         },
     ),
-    cpuLimit < cpu && {
-      path: `${path}.cpuLimit`,
-      rule: `the limit of ${cpuLimit} cores is below the request of ${cpu} in \`cpu\`.`,
-      fix: [{ [`${path}.cpuLimit`]: orMore(`${Math.round(1_000 * cpu)}m`) }, "lower `cpu`"],
-    },
+    cpuLimitProblem(program, path),
   );
 }

@@ -1,8 +1,8 @@
-import { collectFindings, orMore, type ValidationFinding } from "../advice/fixes.ts";
+import { collectFindings, type ValidationFinding } from "../advice/fixes.ts";
 import { linkProbesContainer, podShell } from "../run/spec.ts";
 import { type ConnectorSections, connectorProgramOf } from "./connector-program.ts";
 import { fileSizeProblems, fileWarnings } from "./custom-files.ts";
-import { cpuLimitOf, type FurtherContainer, type PodSection } from "./custom-pods.ts";
+import { cpuLimitProblem, type FurtherContainer, type PodSection } from "./custom-pods.ts";
 import { programTextWarnings } from "./custom-program-warnings.ts";
 import type { NeededSecret } from "./system.ts";
 
@@ -151,13 +151,9 @@ function portConflicts(containers: readonly ContainerSection[]): ValidationFindi
 }
 
 function resourceProblems(container: ContainerSection, pod: PodSection, podPlace: string): ValidationFinding[] {
-  const { place, cpu, volume } = container;
+  const { place, volume } = container;
   return collectFindings(
-    cpuLimitOf(container) < cpu && {
-      path: `${place}.cpuLimit`,
-      rule: `the limit of ${cpuLimitOf(container)} cores is below the request of ${cpu} in \`cpu\`.`,
-      fix: [{ [`${place}.cpuLimit`]: orMore(`${Math.round(1_000 * cpu)}m`) }, "lower `cpu`"],
-    },
+    cpuLimitProblem(container, place),
     volume !== undefined &&
       pod.volume === undefined && {
         path: `${place}.volume`,

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { orMore, type ValidationFinding } from "../advice/fixes.ts";
 import { ExpressionLanguage, templateField } from "../expressions/templates.ts";
 import { plainText } from "../files/plain-text.ts";
 import { assembledImage, assemblySchema } from "../images/assembled-image.ts";
@@ -272,6 +273,17 @@ export const podFields = {
 
 export const cpuLimitOf = ({ cpu, cpuLimit }: Pick<PodSection, "cpu" | "cpuLimit">): number =>
   cpuLimit ?? Math.max(0.02, 2 * cpu);
+
+/** Returns the problem of the container at `place` if its CPU limit is below its request. */
+export const cpuLimitProblem = (
+  container: Pick<PodSection, "cpu" | "cpuLimit">,
+  place: string,
+): ValidationFinding | false =>
+  cpuLimitOf(container) < container.cpu && {
+    path: `${place}.cpuLimit`,
+    rule: `the limit of ${cpuLimitOf(container)} cores is below the request of ${container.cpu} in \`cpu\`.`,
+    fix: [{ [`${place}.cpuLimit`]: orMore(`${Math.round(1_000 * container.cpu)}m`) }, "lower `cpu`"],
+  };
 
 /** Returns the numbers of the ports that use a protocol, by name. */
 export const portsFor = (protocol: "TCP" | "UDP", ports: PodSection["ports"]): Record<string, number> =>

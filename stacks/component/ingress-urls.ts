@@ -33,16 +33,16 @@ async function assignedUrl({ target, plan }: DeclaredNetwork, ingress: pulumi.Re
   const config = (await import("../../targets/kube-client.ts")).kubeConfigOf(cluster);
   const { readIngressUrl } = await import("../../targets/ingress-url.ts");
   const read = () => readIngressUrl(config, namespaceOf(plan.experiment.name), name);
-  const warn = (text: string) => pulumi.log.warn(`${text} \`orrery open ${name}\` still opens it.`, ingress);
   const deadlineMs = Date.now() + (pulumi.runtime.isDryRun() ? 0 : addressLimitMs);
   let found = await read();
   while (found !== undefined && found.url === undefined && Date.now() < deadlineMs)
     found = await sleep(1_000).then(read);
-  if (found?.rival === undefined && found?.url !== undefined) return found.url;
-  if (found?.rival === undefined) await warn(`No ingress controller has given ${name} an address, so it has no URL.`);
-  else
-    await warn(
-      `${name} has no URL, because an Ingress in ${found.rival} also has no host. Set \`host\` for one of them.`,
-    );
+  const { url, rival } = found ?? {};
+  if (url !== undefined && rival === undefined) return url;
+  const problem =
+    rival === undefined
+      ? `No ingress controller has given ${name} an address, so it has no URL.`
+      : `${name} has no URL, because an Ingress in ${rival} also has no host. Set \`host\` for one of them.`;
+  await pulumi.log.warn(`${problem} \`orrery open ${name}\` still opens it.`, ingress);
   return undefined;
 }

@@ -60,14 +60,15 @@ export async function runWorker(task: WorkerTask, stopped: AbortSignal): Promise
     const startAtMs = await conductor.join({ pod: task.pod, node: task.node }, joinLimitMs, stop);
     const offset = await conductor.clockOffset(stop, startAtMs - preparationMs);
     log("info", "every worker is there", { worker, startAtMs, ...offset });
+    const stopLoad = AbortSignal.any([stop, connectorFailed]);
     const measured = await runPhases(task, {
       system,
       connector,
       checkers,
       conductor,
       startAtMs,
-      machine: hostMachine({ conductor, offset, wallLead, stop: AbortSignal.any([stop, connectorFailed]) }),
-      stop: AbortSignal.any([stop, connectorFailed]),
+      machine: hostMachine({ conductor, offset, wallLead, stop: stopLoad }),
+      stop: stopLoad,
       connectorFailed,
       runEnded: unwanted,
       beginTelemetry,

@@ -1,5 +1,6 @@
 import { AppsV1Api, PatchStrategy, setHeaderOptions } from "@kubernetes/client-node";
 import type { TargetConnection } from "../../../components/cluster-target.ts";
+import { labelSelectorOf } from "../../../components/kubernetes/labels.ts";
 import { RunFailure } from "../../../schema/errors.ts";
 import { upgradedLabels } from "../../../schema/network/member-pods.ts";
 import { coreApi, kubeConfigOf, withClusterErrors } from "../../../targets/kube-client.ts";
@@ -32,9 +33,7 @@ export async function markAsKept(cluster: TargetConnection, name: string): Promi
 /** Returns true if a run has changed any members in the namespace to a version other than the deployed one. */
 export async function hasUpgradedMembers(cluster: TargetConnection, namespace: string): Promise<boolean> {
   const config = kubeConfigOf(cluster);
-  const labelSelector = Object.entries(upgradedLabels)
-    .map(([name, value]) => `${name}=${value}`)
-    .join();
+  const labelSelector = labelSelectorOf(upgradedLabels);
   const api = config.makeApiClient(AppsV1Api);
   const { items } = await withClusterErrors(config, () => api.listNamespacedStatefulSet({ namespace, labelSelector }));
   return items.length > 0;

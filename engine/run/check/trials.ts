@@ -1,5 +1,6 @@
 import { fileURLToPath } from "node:url";
 import type { KubeConfig } from "@kubernetes/client-node";
+import { nameLabel } from "../../../components/kubernetes/labels.ts";
 import { namespaceOf } from "../../../components/names.ts";
 import { packageOf } from "../../../components/system-package.ts";
 import { messageOf } from "../../../schema/errors.ts";
@@ -30,7 +31,7 @@ export async function checkRequests(config: KubeConfig, experiment: Experiment):
     packaged === undefined ? await loadConnector(network.system) : await importModule(fileURLToPath(packaged));
   if (trials === undefined) return [];
   const namespace = namespaceOf(name);
-  const ready = await readyPodsOf(config, namespace, network.system);
+  const ready = await readyPodsOf(config, namespace, { [nameLabel]: network.system });
   const podsOf = (group = memberGroup) =>
     ready.flatMap(({ metadata }) =>
       (metadata?.labels?.["orrery.dev/group"] ?? memberGroup) === group ? [metadata?.name ?? ""] : [],
