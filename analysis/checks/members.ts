@@ -64,7 +64,8 @@ export const membersCheck: ValidityCheck<RunInCluster> = (run, found) => {
     nodes.length,
   );
   if (shared !== undefined) found.warning(`${shared}.`, fixes.spread);
-  return `${plural(members.pods.length, "pod")} of the network; none was deleted or replaced from outside the experiment.`;
+  const names = new Set(members.pods.map(({ pod }) => pod)); // A pod that a fault replaces is listed twice.
+  return `${plural(names.size, "pod")} of the network; none was deleted or replaced from outside the experiment.`;
 };
 
 /** Formats a time relative to the start of the measure phase. */

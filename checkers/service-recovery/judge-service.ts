@@ -66,9 +66,10 @@ function evidenceOf(run: AnalyzedRun, timeline: Timeline, outcomes: Outcomes): P
     ([pods, same]) => `${same.map(([name]) => name).join(", ")}${pods === 0 ? "" : ` at ${plural(pods, "pod")}`}`,
   );
   const hasLoad = run.workers.some(({ result }) => result.recovery?.hasLoad);
+  const continuedFor = formatMs(timeline.nowMs - timeline.loadToMs);
   const clauses = [
     `${formatCount(good)} of the last ${formatCount(good + bad)} succeeded (${places.join("; ")})`,
-    ...(hasLoad ? [`the load continued for ${formatMs(timeline.nowMs - timeline.loadToMs)}`] : []),
+    ...(hasLoad ? [`the load continued for ${continuedFor} after the measure phase`] : []),
     ...describeHalt(run),
   ];
   return { held: clauses.join("; ") };

@@ -10,7 +10,7 @@
 </properties>
 <testcase name="results: Are all result files present and intact?" classname="kv validity" time="0"><system-out>The run specification, and the result files of 2 drivers and of the conductor that coordinates them, are intact.</system-out></testcase>
 <testcase name="workers: Did every worker take part from start to end?" classname="kv validity" time="0"><system-out>2 workers joined in time and delivered results.</system-out></testcase>
-<testcase name="members: Was the network free of outside changes?" classname="kv validity" time="0"><system-out>4 pods of the network; none was deleted or replaced from outside the experiment.</system-out></testcase>
+<testcase name="members: Was the network free of outside changes?" classname="kv validity" time="0"><system-out>3 pods of the network; none was deleted or replaced from outside the experiment.</system-out></testcase>
 <testcase name="faults: Did every planned fault really happen?" classname="kv validity" time="0"><system-out>1 fault proved applied, at most 2 ms after the planned time.</system-out></testcase>
 <testcase name="links: Did the links behave as configured, with no other link affected?" classname="kv validity" time="0"><skipped message="Not applicable to this run."/></testcase>
 <testcase name="driver-saturated: Did the driver keep up with the configured load?" classname="kv validity" time="0"><system-out>100 % of 1,000 operations due were sent, 99 % of them within 0.99 ms of their due time.</system-out></testcase>
