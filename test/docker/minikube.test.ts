@@ -60,10 +60,6 @@ describeWithDocker("minikube", () => {
     expect(await pageStatus(fixture, profile, `unknown.${domain}`)).toBe("404");
   });
 
-  test("the Pulumi template passes with plain `pulumi up`", async () => {
-    await expectTemplatePasses(fixture, "minikube", { profile, cpus: "2", memory: "4g" });
-  });
-
   test("`orrery up` restarts a stopped minikube profile, and the deployment serves requests again", async () => {
     expect((await minikube("stop")).code).toBe(0);
     const again = await fixture.run(["up", fixture.file, ...options]);
@@ -79,9 +75,17 @@ describeWithDocker("minikube", () => {
       expect(await fixture.run(check, fixture.tools.path("kubectl"))).toMatchObject({ code: 0 });
   });
 
-  test("destroy succeeds, and deleting the profile leaves no container, volume or network in Docker", async () => {
+  test("destroy succeeds", async () => {
     const destroyed = await fixture.run(["destroy", fixture.file, ...options, "--remove"]);
     expect(destroyed.code, destroyed.stderr).toBe(0);
+  });
+
+  // This test follows `destroy`, because two CPUs cannot hold two networks and a driver.
+  test("the Pulumi template passes with plain `pulumi up`", async () => {
+    await expectTemplatePasses(fixture, "minikube", { profile, cpus: "2", memory: "4g" });
+  });
+
+  test("deleting the profile leaves no container, volume or network in Docker", async () => {
     expect((await minikube("delete")).code).toBe(0);
     for (const kind of ["container", "volume", "network"]) {
       const left = await fixture.run([kind, "ls", "--quiet", "--filter", `name=${profile}`], "docker");
