@@ -86,6 +86,10 @@ describeWithDocker("kind", () => {
     fixture = await startFixture(fixtureOptions);
     await succeed(["up", fixture.file, ...options]);
     for (const [node, zone] of Object.entries(zones)) await kubectl("label", "node", node, `${zoneLabel}=${zone}`);
+    // The tests freeze and stop the workers. Without the cluster's DNS, the drivers could not deliver their results.
+    const pinned = { spec: { template: { spec: { nodeSelector: { "kubernetes.io/hostname": controlPlane } } } } };
+    await kubectl("--namespace=kube-system", "patch", "deployment/coredns", "--patch", JSON.stringify(pinned));
+    await kubectl("--namespace=kube-system", "rollout", "status", "deployment/coredns", "--timeout=180s");
   });
 
   afterAll(async () => {
