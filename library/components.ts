@@ -31,7 +31,8 @@ export type { NetworkArgs, NetworkHandle } from "../components/network-handle.ts
 export { Observability } from "../components/observability/observability.ts";
 export type { ObservabilityArgs } from "../components/observability/observability-service.ts";
 export { QuorumNetwork } from "../components/quorum/quorum.ts";
-export { Network, type NetworkInputs } from "./pulumi/network.ts";
+export { Network } from "./pulumi/network.ts";
+export type { NetworkInputs } from "./pulumi/network-inputs.ts";
 export { Run, type RunInputs } from "./pulumi/run.ts";
 export { Simulation, type SimulationArgs } from "./pulumi/simulation.ts";
 
