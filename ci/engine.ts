@@ -1,4 +1,5 @@
 import type { EngineEvent } from "@pulumi/pulumi/automation/index.js";
+import { defaultsField } from "../pulumi-internals/state-fields.ts";
 import type { ResourceChange } from "../schema/results/preview.ts";
 import type { RenderedResource } from "../stacks/render.ts";
 import { changeOf } from "./graph-diff.ts";
@@ -53,6 +54,6 @@ function stateOf(step: Step, inputs: unknown): RenderedResource | undefined {
   };
 }
 
-/** Removes the `__defaults` keys, which the engine adds to mark default values. */
+/** Removes the keys that the engine adds to mark default values. */
 const withoutDefaults = (inputs: object): RenderedResource["inputs"] =>
-  JSON.parse(JSON.stringify(inputs, (key, value) => (key === "__defaults" ? undefined : value)));
+  JSON.parse(JSON.stringify(inputs, (key, value) => (key === defaultsField ? undefined : value)));

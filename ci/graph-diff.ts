@@ -1,11 +1,11 @@
 import { isDeepStrictEqual } from "node:util";
 import { structuredPatch } from "diff";
 import { stringify } from "yaml";
+import type { ReplacingFields } from "../pulumi-internals/force-new.ts";
 import { parsePath } from "../schema/advice/zod-issues.ts";
 import type { ResourceChange } from "../schema/results/preview.ts";
 import { objectName, type RenderedResource, withoutSecrets } from "../stacks/render.ts";
 import { withoutPath } from "../stacks/state-difference.ts";
-import type { ReplacingFields } from "./force-new.ts";
 
 /**
  * Kinds whose deletion destroys data, keys or the objects they contain. StatefulSet is not listed, because its volumes

@@ -1,8 +1,8 @@
+import type { ReplacingFields } from "../pulumi-internals/force-new.ts";
 import type { Footprint, Preview, ResourceChange, StackPreview } from "../schema/results/preview.ts";
 import { previewVersion } from "../schema/results/preview.ts";
 import type { ChangeSet } from "./changes.ts";
 import { footprintOf } from "./footprint.ts";
-import type { ReplacingFields } from "./force-new.ts";
 import { diffGraphs } from "./graph-diff.ts";
 import type { StackGraph } from "./stack-graph.ts";
 

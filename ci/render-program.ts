@@ -5,11 +5,11 @@ import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import * as pulumi from "@pulumi/pulumi";
+import { replayedState } from "../pulumi-internals/stack-state.ts";
 import { messageOf } from "../schema/errors.ts";
 import type { RenderedResource } from "../stacks/render.ts";
 import { renderWith } from "../stacks/render.ts";
 import { mockExistingResource } from "../stacks/sample.ts";
-import { replayedState } from "../targets/providers.ts";
 
 export interface ProgramRequest {
   readonly project: string;
@@ -44,7 +44,7 @@ async function renderProgram({ project, stack, main, config, deployed }: Program
   const resource = ({ type, id }: pulumi.runtime.MockResourceArgs) => ({
     outputs: id ? mockExistingResource(type) : undefined,
   });
-  const state = deployed.map(({ type, name, inputs }) => ({ type, name, outputs: inputs }));
+  const state = deployed.map(({ urn, type, name, inputs }) => ({ urn, type, name, outputs: inputs }));
   const graph = await replayedState.run(state, () =>
     renderWith(program, { project, stack, isPreview: true, resource }),
   );

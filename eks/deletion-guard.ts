@@ -1,4 +1,5 @@
 import { log, ResourceHook, type ResourceHookArgs } from "@pulumi/pulumi";
+import { hookRegistration } from "../pulumi-internals/runtime.ts";
 import { requireNoVolumes } from "./aws.ts";
 
 /** The gRPC status for a method that the server does not have. */
@@ -11,7 +12,7 @@ const unimplemented = 12;
 export async function registerVolumeGuard(): Promise<ResourceHook | undefined> {
   const hook = new ResourceHook("no-volumes-left", refuseWhileVolumesExist);
   try {
-    await Object(hook).__registered; // The SDK has no public way to learn whether the registration succeeded.
+    await hookRegistration(hook);
     return hook;
   } catch (error) {
     if (Object(error).code !== unimplemented) throw error;

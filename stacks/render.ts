@@ -1,7 +1,8 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
-import * as state from "@pulumi/pulumi/runtime/state.js";
-import { withUncaughtErrors } from "./uncaught-errors.ts";
+import { withLocalStorage } from "../pulumi-internals/runtime.ts";
+import { signatureKey } from "../pulumi-internals/state-fields.ts";
+import { withUncaughtErrors } from "../pulumi-internals/uncaught-errors.ts";
 
 /** A resource registered by a Pulumi program that ran against mocks, without an engine or a cluster. */
 export interface RenderedResource {
@@ -18,9 +19,6 @@ export interface RenderedResource {
   /** The paths of the inputs that are not updated after the resource is created (`ignoreChanges`). */
   readonly kept?: readonly string[];
 }
-
-// Pulumi's wire protocol marks secrets and other special values with this key.
-const secretSignature = "4dabf18193072939515e22adb298388d";
 
 /**
  * Runs a Pulumi program against mocks and returns every resource that it would create, in registration order. No
@@ -53,9 +51,6 @@ interface Mocks {
     readonly outputs?: object | undefined;
   };
 }
-
-/** This function gives a program its own runtime state. It is missing from the type declarations. */
-const { withLocalStorage } = state as unknown as { withLocalStorage<Result>(program: () => Result): Result };
 
 /** Like {@link render}, with the given mocks. Calls may overlap with each other and with updates. */
 export async function renderWith(build: () => void | Promise<void>, mocks: Mocks): Promise<RenderedResource[]> {
@@ -145,7 +140,7 @@ function unwrapSecrets(value: unknown, path: string, secrets: string[]): unknown
   if (!isRecord(value)) {
     return value;
   }
-  if (secretSignature in value) {
+  if (signatureKey in value) {
     secrets.push(path);
     return unwrapSecrets(value.value, path, secrets);
   }

@@ -1,8 +1,10 @@
 /** Runs the Pulumi program against a stack's recorded state, without the engine or the Kubernetes plugin. */
+
 import * as pulumi from "@pulumi/pulumi";
 import { workloadRunType } from "../components/workload/workload-run.ts";
+import { replayedState } from "../pulumi-internals/stack-state.ts";
+import { inputsField } from "../pulumi-internals/state-fields.ts";
 import type { LoadedExperiment } from "../schema/load.ts";
-import { replayedState } from "../targets/providers.ts";
 import { deployExperiment } from "./program.ts";
 import { type RenderedResource, renderWith } from "./render.ts";
 import { findDifference, type RecordedResource, resourceKey } from "./state-difference.ts";
@@ -55,7 +57,7 @@ export async function replayProgram(loaded: LoadedExperiment, stack: RecordedSta
 }
 
 /** Removes the fields that only the plugin reads. They are most of the state, and serializing them is slow. */
-function withoutBookkeeping({ __inputs, ...outputs }: RecordedResource["outputs"]): object {
+function withoutBookkeeping({ [inputsField]: _inputs, ...outputs }: RecordedResource["outputs"]): object {
   if (outputs.metadata === undefined) return outputs;
   const { managedFields: _, ...metadata } = Object(outputs.metadata);
   return { ...outputs, metadata };

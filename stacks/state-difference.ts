@@ -1,11 +1,14 @@
 /** Compares the resources that a program declares with a stack's state. Anything that is not clearly equal differs. */
+
 import { isDeepStrictEqual } from "node:util";
+import { addedProviderInputs } from "../pulumi-internals/state-fields.ts";
 import type { RenderedResource } from "./render.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 
 /** A resource in a stack's state, with its secrets unwrapped. */
 export interface RecordedResource {
+  readonly urn: string;
   readonly type: string;
   readonly name: string;
   readonly id?: string | undefined;
@@ -46,8 +49,7 @@ const isCreatedByEngine = ({ type, name }: RecordedResource): boolean =>
   type === "pulumi:pulumi:Stack" || (isProvider(type) && name.startsWith("default"));
 
 function hasInputs(recorded: RecordedResource, { type, inputs, kept = [] }: RenderedResource): boolean {
-  // The engine adds these two inputs to a provider.
-  const ignored = isProvider(type) ? ["__internal", "version"] : kept;
+  const ignored: readonly string[] = isProvider(type) ? addedProviderInputs : kept;
   const comparable = (fields: Fields) =>
     normalize(ignored.reduce(withoutPath, type === "kubernetes:core/v1:Secret" ? withEncodedData(fields) : fields));
   return isDeepStrictEqual(comparable(withoutGeneratedName(recorded.inputs)), comparable(inputs));

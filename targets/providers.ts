@@ -1,9 +1,9 @@
-import { AsyncLocalStorage } from "node:async_hooks";
 import { readFile } from "node:fs/promises";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
 import type { ClusterTarget, TargetConnection } from "../components/cluster-target.ts";
+import { resourcesInState } from "../pulumi-internals/stack-state.ts";
 import { EnvironmentError } from "../schema/errors.ts";
 import { defaultKubeconfig } from "./kubeconfig.ts";
 import type { StackLocation } from "./stack-location.ts";
@@ -11,7 +11,7 @@ import type { StackLocation } from "./stack-location.ts";
 export const providerSettings = {
   /**
    * Updates ConfigMaps in place, so that a longer peer list replaces no resources. Pull request previews rely on this
-   * (ci/force-new.ts).
+   * (pulumi-internals/force-new.ts).
    */
   enableConfigMapMutable: true,
   /** Plugins since 4.29 create objects by server-side apply only with this setting. Older plugins always do, and ignore it. */
@@ -81,34 +81,6 @@ async function stackLocationInState(scope?: ProviderScope): Promise<StackLocatio
   const { data } = stackLocationSchema.safeParse({ namespace, access });
   return data && { stack: pulumi.getStack(), namespace: data.namespace.metadata, access: data.access };
 }
-
-export type StateResources = readonly { readonly type: string; readonly name: string; readonly outputs?: unknown }[];
-
-/** The state of the stack for a program that runs without the engine. */
-export const replayedState = new AsyncLocalStorage<StateResources>();
-
-const stateSchema = z.object({
-  outputs: z.record(z.string(), z.object({ type: z.string(), outputs: z.unknown() })),
-});
-
-/**
- * Returns the type and outputs of each resource in this stack, as of its last update. This uses the same engine call as
- * a StackReference.
- */
-export async function resourcesInState(): Promise<StateResources> {
-  const replayed = replayedState.getStore();
-  if (replayed !== undefined) return replayed;
-  if (isMocked()) return [];
-  const stackName = [pulumi.getOrganization(), pulumi.getProject(), pulumi.getStack()].join("/");
-  const state = await pulumi.runtime.invoke("pulumi:pulumi:readStackResourceOutputs", { stackName });
-  return Object.entries(stateSchema.parse(state).outputs).map(([urn, one]) => ({
-    ...one,
-    name: urn.split("::")[3] ?? "",
-  }));
-}
-
-/** Returns true in a unit test and while a program is rendered. It then has neither an engine nor a cluster. */
-export const isMocked = (): boolean => "mocks" in Object(pulumi.runtime.getMonitor());
 
 /**
  * Creates the provider for a cluster whose kubeconfig is managed by the Orrery CLI.

@@ -198,7 +198,7 @@ export const suites = {
     level: "ci",
     include: e2e("pulumi"),
     setup: ["cluster"],
-    covers: ["library/pulumi", "stacks", "examples/pulumi", "bin"],
+    covers: ["library/pulumi", "stacks", "examples/pulumi", "bin", "pulumi-internals"],
   },
   /** The package as users install it. */
   package: {
@@ -463,7 +463,7 @@ export const suites = {
     include: integration("plugin/*", "crd"),
     setup: ["cluster"],
     concurrency: 3,
-    covers: ["toolchain", "schema/keramik"],
+    covers: ["toolchain", "schema/keramik", "pulumi-internals"],
   },
   cluster: {
     level: "all",

@@ -4,7 +4,6 @@ import { join, relative, resolve } from "node:path";
 import { Command } from "commander";
 import { changedImages, changesSince, experimentsAt, filesAt } from "../../ci/changes.ts";
 import { engineChanges } from "../../ci/engine.ts";
-import { withKubernetesPlugin } from "../../ci/force-new.ts";
 import { stackGraphs } from "../../ci/graphs.ts";
 import { previewMarkdown } from "../../ci/markdown.ts";
 import { isPulumiProject, ownProgramsAt } from "../../ci/own-programs.ts";
@@ -15,6 +14,7 @@ import { openStack, stackName, withStoredOptions } from "../../engine/network/pu
 import { projectFolder } from "../../engine/network/pulumi/project.ts";
 import { chooseTarget, targetName } from "../../engine/run/prepare/target.ts";
 import { workOptions } from "../../engine/session.ts";
+import { withKubernetesPlugin } from "../../pulumi-internals/force-new.ts";
 import { EnvironmentError, fileInputError, InputError, RunFailure } from "../../schema/errors.ts";
 import { loadExperiment } from "../../schema/load.ts";
 import { previewSchema } from "../../schema/results/preview.ts";

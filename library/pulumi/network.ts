@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import pLimit from "p-limit";
 import { namespaceOf } from "../../components/names.ts";
+import { isMocked } from "../../pulumi-internals/runtime.ts";
 import { fileInputError, formatProblem } from "../../schema/errors.ts";
 import type { Experiment } from "../../schema/experiment.ts";
 import type { ComponentSteps } from "../../stacks/component/async-component.ts";
@@ -9,7 +10,6 @@ import type { DeclaredNetwork } from "../../stacks/component/declare-network.ts"
 import { declareNetwork } from "../../stacks/component/declare-network.ts";
 import { InputResolver } from "../../stacks/component/inputs.ts";
 import { NetworkResource } from "../../stacks/component/network-resource.ts";
-import { isMocked } from "../../targets/providers.ts";
 import { requireKnownArguments } from "./arguments.ts";
 import type { ChosenCluster } from "./cluster.ts";
 import type { Fields, NetworkInputs, NetworkLoader } from "./network-inputs.ts";

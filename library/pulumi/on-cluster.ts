@@ -28,17 +28,18 @@ import { judgeRun } from "../../engine/run/judge/judge.ts";
 import type { RunContext } from "../../engine/run/request.ts";
 import { newRunId, placeOf } from "../../engine/run/request.ts";
 import type { DriftPolicy } from "../../engine/session.ts";
+import { knownValue } from "../../pulumi-internals/outputs.ts";
+import { resourcesInState } from "../../pulumi-internals/stack-state.ts";
+import { inputsField } from "../../pulumi-internals/state-fields.ts";
 import { versionsOf } from "../../schema/actions/upgrades.ts";
 import { RunFailure } from "../../schema/errors.ts";
 import { imagesNamedIn } from "../../schema/images/image-references.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
 import type { DeclaredNetwork } from "../../stacks/component/declare-network.ts";
-import { knownValue } from "../../stacks/component/inputs.ts";
 import { stateOfNetwork } from "../../stacks/component/network-state.ts";
 import { clusterOf } from "../../stacks/component/provider-access.ts";
 import { apiErrorText } from "../../targets/kube-client.ts";
 import type { ReadyCluster } from "../../targets/module.ts";
-import { resourcesInState } from "../../targets/providers.ts";
 import { sessionFor } from "./session.ts";
 import type { VerdictOptions } from "./verdict.ts";
 
@@ -148,7 +149,7 @@ async function driftOf({ name }: DeclaredNetwork, { config, namespace }: RunPlac
   const resources = stateOfNetwork(await resourcesInState(), name, namespace).map(({ outputs, ...resource }) => ({
     ...resource,
     outputs: Object(outputs),
-    inputs: Object(Object(outputs).__inputs),
+    inputs: Object(Object(outputs)[inputsField]),
     isExternal: false,
   }));
   return await findDrift(config, resources);

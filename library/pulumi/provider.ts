@@ -3,8 +3,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
+import { knownValue } from "../../pulumi-internals/outputs.ts";
 import { AsyncComponent } from "../../stacks/component/async-component.ts";
-import { knownValue } from "../../stacks/component/inputs.ts";
 import { sourceRoot } from "../../toolchain/source-root.ts";
 import { Network, Run } from "../components.ts";
 

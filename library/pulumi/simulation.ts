@@ -1,6 +1,8 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { SimulationArgs as DeclaredArgs } from "../../components/simulation.ts";
 import { simulationType } from "../../components/simulation.ts";
+import { unknownOutput } from "../../pulumi-internals/outputs.ts";
+import { isMocked } from "../../pulumi-internals/runtime.ts";
 import { messageOf, RunFailure } from "../../schema/errors.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
 import { loadedFormOf, objectLoader, writtenFormOf } from "../../schema/load.ts";
@@ -8,9 +10,8 @@ import type { ComponentSteps } from "../../stacks/component/async-component.ts";
 import { throwForPulumi } from "../../stacks/component/async-component.ts";
 import type { DeclaredNetwork, NetworkRequest } from "../../stacks/component/declare-network.ts";
 import { declareNetwork } from "../../stacks/component/declare-network.ts";
-import { InputResolver, unknownOutput } from "../../stacks/component/inputs.ts";
+import { InputResolver } from "../../stacks/component/inputs.ts";
 import { NetworkResource } from "../../stacks/component/network-resource.ts";
-import { isMocked } from "../../targets/providers.ts";
 import type { Metrics, StoredVerdict, VerdictOptions } from "./verdict.ts";
 import { declareVerdict, requirePassed } from "./verdict.ts";
 

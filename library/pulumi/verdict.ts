@@ -5,13 +5,13 @@ import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
 import { withVerdict } from "../../analysis/report/conclusion.ts";
 import { shortHash } from "../../components/kubernetes/short-hash.ts";
+import { knownValue, unknownOutput } from "../../pulumi-internals/outputs.ts";
+import { isMocked } from "../../pulumi-internals/runtime.ts";
 import { RunFailure } from "../../schema/errors.ts";
 import { stringifyExactJson } from "../../schema/files/exact-numbers.ts";
 import type { Summary } from "../../schema/results/summary.ts";
 import type { DeclaredNetwork } from "../../stacks/component/declare-network.ts";
-import { knownValue, unknownOutput } from "../../stacks/component/inputs.ts";
 import { dataInState } from "../../stacks/component/network-state.ts";
-import { isMocked } from "../../targets/providers.ts";
 
 const storedSchema = z.object({
   /** Identifies everything that the run has tested. */

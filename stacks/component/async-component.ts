@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
+import { knownValue } from "../../pulumi-internals/outputs.ts";
 import { EnvironmentError, InputError, messageOf, RunFailure } from "../../schema/errors.ts";
-import { knownValue } from "./inputs.ts";
 
 export interface ComponentSteps<Data> {
   /** Declares the children, once the component's dependencies exist. The outputs come from its result. */

@@ -3,9 +3,9 @@
 import type { KubeConfig } from "@kubernetes/client-node";
 import * as pulumi from "@pulumi/pulumi";
 import type { DeploymentPlan } from "../../components/plan.ts";
+import { isMocked } from "../../pulumi-internals/runtime.ts";
 import { messageOf } from "../../schema/errors.ts";
 import { hasInitialData } from "../../schema/saved/layout.ts";
-import { isMocked } from "../../targets/providers.ts";
 import type { TransferOptions } from "../restore/transfer-progress.ts";
 
 const pulumiOptions: TransferOptions = {

@@ -1,27 +1,9 @@
 /** Turns the inputs of a component into the plain values that an experiment consists of. */
 
 import * as pulumi from "@pulumi/pulumi";
+import { inspectOutput, unknownOutput } from "../../pulumi-internals/outputs.ts";
 import { InputError } from "../../schema/errors.ts";
 import { mapLeaves, pendingValue } from "../../schema/files/pending-values.ts";
-
-/** Pulumi has no public way to learn that a value is unknown: `apply` just never calls its function. */
-interface OutputInternals<Value> {
-  readonly isKnown: Promise<boolean>;
-  promise(withUnknowns?: boolean): Promise<Value>;
-  allResources(): Promise<Set<pulumi.Resource>>;
-}
-
-/** Waits for an input. The result is undefined if a preview does not know it. */
-export async function knownValue<Value>(input: Value): Promise<pulumi.Unwrap<Value> | undefined> {
-  const output = pulumi.output(input) as unknown as OutputInternals<pulumi.Unwrap<Value>>;
-  return (await output.isKnown) ? await output.promise() : undefined;
-}
-
-/** A preview marks every absent output of a resource as unknown. This distinguishes it from a value that is pending. */
-export const isAbsent = async (output: pulumi.Output<unknown>): Promise<boolean> =>
-  (await (output as unknown as OutputInternals<unknown>).promise(true)) === undefined;
-
-export const unknownOutput = <Value>(): pulumi.Output<Value> => pulumi.output(pulumi.unknown) as never;
 
 /** The Secret that an experiment names in place of the program's secret variables. Only its copy is ever created. */
 export const inputSecretPath = "pulumi/secret-inputs";
@@ -49,17 +31,12 @@ export class InputResolver {
     return Array.isArray(value) ? entries.map(([, item]) => item) : Object.fromEntries(entries);
   }
 
-  async #resolveOutput(value: pulumi.Output<unknown>, path: string, isSecret: boolean): Promise<unknown> {
-    const output = value as unknown as OutputInternals<unknown>;
-    const isKnown = await output.isKnown;
+  async #resolveOutput(output: pulumi.Output<unknown>, path: string, isSecret: boolean): Promise<unknown> {
+    const { isKnown, value, dependencies } = await inspectOutput(output);
     this.hasOutputs = true;
     this.hasUnknowns ||= !isKnown;
-    for (const resource of await output.allResources()) this.dependencies.add(resource);
-    return await this.resolve(
-      isKnown ? await output.promise() : pendingValue,
-      path,
-      isSecret || (await pulumi.isSecret(value)),
-    );
+    for (const resource of dependencies) this.dependencies.add(resource);
+    return await this.resolve(isKnown ? value : pendingValue, path, isSecret || (await pulumi.isSecret(output)));
   }
 
   #hide(value: string, path: string): unknown {

@@ -1,7 +1,7 @@
 /** Finds a network in the state of a stack, which may contain other networks and the user's resources. */
 
 import { agentNamespaceOf } from "../../components/names.ts";
-import type { StateResources } from "../../targets/providers.ts";
+import type { StateResources } from "../../pulumi-internals/stack-state.ts";
 
 const namespaceSuffix = "-namespace";
 /** Every network has a resource with this name, after the prefix of its nested components. */

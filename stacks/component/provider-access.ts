@@ -3,17 +3,14 @@
 import { existsSync } from "node:fs";
 import { homedir } from "node:os";
 import * as k8s from "@pulumi/kubernetes";
-import * as pulumi from "@pulumi/pulumi";
+import type * as pulumi from "@pulumi/pulumi";
 import type { ClusterTarget, TargetConnection } from "../../components/cluster-target.ts";
+import { knownValue, providerSetting } from "../../pulumi-internals/outputs.ts";
+import { isMocked } from "../../pulumi-internals/runtime.ts";
 import { defaultKubeconfig } from "../../targets/kubeconfig.ts";
-import { isMocked, providerSettings } from "../../targets/providers.ts";
-import { isAbsent, knownValue } from "./inputs.ts";
+import { providerSettings } from "../../targets/providers.ts";
 
-/** A provider has an output for each of its arguments, although its type declares none. */
-function settingOf(provider: pulumi.ProviderResource, name: keyof k8s.ProviderArgs): pulumi.Output<string | undefined> {
-  const output: pulumi.Output<string> = Reflect.get(provider, name) ?? pulumi.output(undefined);
-  return pulumi.output(isAbsent(output).then((absent) => (absent ? undefined : output)));
-}
+const settingOf = (provider: pulumi.ProviderResource, name: keyof k8s.ProviderArgs) => providerSetting(provider, name);
 
 /** Returns the provider's cluster, or undefined if it has none or a preview does not know it yet. */
 export async function clusterOf({

@@ -8,9 +8,9 @@ import { withDeployedClaimNames } from "../../components/kubernetes/stored-data.
 import { namespaceOf } from "../../components/names.ts";
 import type { DeploymentPlan } from "../../components/plan.ts";
 import { planDeployment } from "../../components/plan.ts";
+import type { StateResources } from "../../pulumi-internals/stack-state.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
 import type { DataChange } from "../../schema/results/preview.ts";
-import type { StateResources } from "../../targets/providers.ts";
 import { refuseDataLoss } from "../data-loss.ts";
 
 type Loaded = Pick<LoadedExperiment, "experiment" | "assumed">;

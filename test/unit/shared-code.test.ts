@@ -18,7 +18,7 @@ const systemSpecific = [
   "toolchain/versions.ts",
 ];
 const shared =
-  "{analysis,checkers,ci,cli,components,eks,engine,images,kind,local,minikube,schema,stacks,targets,workloads}/**/*.ts";
+  "{analysis,checkers,ci,cli,components,eks,engine,images,kind,local,minikube,pulumi-internals,schema,stacks,targets,workloads}/**/*.ts";
 
 test("shared code does not refer to any system by name", async () => {
   const files = globSync(shared).filter((file) => !systemSpecific.some((prefix) => file.startsWith(prefix)));

@@ -2,6 +2,7 @@
 
 import { setTimeout as delay } from "node:timers/promises";
 import { AppsV1Api, PatchStrategy } from "@kubernetes/client-node";
+import { fieldManagerField } from "../../../pulumi-internals/state-fields.ts";
 import { RunFailure } from "../../../schema/errors.ts";
 import { coreApi, ifFound } from "../../../targets/kube-client.ts";
 import type { RunPlace } from "../cluster/run-objects.ts";
@@ -28,7 +29,7 @@ export async function restoreObjects({ config, namespace }: RunPlace, drift: rea
     // Members may have stored the address of a Service.
     const { clusterIP } = Object(outputs.spec);
     const object = clusterIP === undefined ? inputs : { ...inputs, spec: { clusterIP, ...Object(inputs.spec) } };
-    await patch(PatchStrategy.ServerSideApply, object, `?force=true&fieldManager=${outputs.__fieldManager}`);
+    await patch(PatchStrategy.ServerSideApply, object, `?force=true&fieldManager=${outputs[fieldManagerField]}`);
   }
   const files = drift.flatMap(({ resource: { type, inputs } }) =>
     /:(ConfigMap|Secret)$/.test(type) ? Object(inputs.metadata).name : [],

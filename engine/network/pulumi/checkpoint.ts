@@ -1,5 +1,5 @@
 import { copyFile, rm, stat } from "node:fs/promises";
-import { fileURLToPath } from "node:url";
+import { backendLayout, backupSuffix } from "../../../pulumi-internals/backend-layout.ts";
 import { ifMissing } from "../../../toolchain/files.ts";
 
 /**
@@ -10,9 +10,10 @@ import { ifMissing } from "../../../toolchain/files.ts";
  */
 export async function restoreCheckpoint(stack: string, backend = "", project = "orrery"): Promise<void> {
   if (!backend.startsWith("file://")) return;
-  const file = fileURLToPath(`${backend}/.pulumi/stacks/${project}/${stack}.json`);
+  const file = backendLayout(backend, project).checkpoint(stack);
   if ((await sizeOf(file)) !== 0) return;
-  if (((await sizeOf(`${file}.bak`)) ?? 0) > 0) await copyFile(`${file}.bak`, file);
+  const backup = `${file}${backupSuffix}`;
+  if (((await sizeOf(backup)) ?? 0) > 0) await copyFile(backup, file);
   else await rm(file);
 }
 

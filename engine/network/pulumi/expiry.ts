@@ -1,5 +1,6 @@
 import { type CoreV1Api, PatchStrategy, setHeaderOptions } from "@kubernetes/client-node";
 import { expiryAnnotation } from "../../../components/kubernetes/labels.ts";
+import { fieldManagerField } from "../../../pulumi-internals/state-fields.ts";
 import type { RecordedResource } from "../../../stacks/state-difference.ts";
 
 /** Returns the end of a `ttl` that starts now. It has no seconds, because Pulumi would reformat such a timestamp. */
@@ -20,7 +21,7 @@ export async function renewExpiry(
     const annotations = { ...metadata.annotations, [expiryAnnotation]: expires };
     const body = { ...inputs, metadata: { ...metadata, annotations } };
     await api.patchNamespace(
-      { name: metadata.name, body, fieldManager: String(outputs.__fieldManager), force: true },
+      { name: metadata.name, body, fieldManager: String(outputs[fieldManagerField]), force: true },
       setHeaderOptions("Content-Type", PatchStrategy.ServerSideApply),
     );
   }

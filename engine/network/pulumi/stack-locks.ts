@@ -1,9 +1,10 @@
 /** Finds the holders of stack locks and decides whether a lock can be removed. */
+
 import { glob, readFile } from "node:fs/promises";
 import { hostname } from "node:os";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { z } from "zod";
+import { backendLayout } from "../../../pulumi-internals/backend-layout.ts";
 import { RunFailure } from "../../../schema/errors.ts";
 import { ifMissing } from "../../../toolchain/files.ts";
 
@@ -24,9 +25,9 @@ const lockErrorPattern = /created by \S*@(\S+) \(pid (\d+)\)/g;
 export async function lockHolders(backend: string, stack: string): Promise<LockHolder[] | undefined> {
   if (!backend.startsWith("file://")) return undefined;
   const holders: LockHolder[] = [];
-  const locks = join(fileURLToPath(backend), ".pulumi", "locks");
-  for await (const file of glob(`**/${stack}/*.json`, { cwd: locks })) {
-    const text = await ifMissing(readFile(join(locks, file), "utf8"), undefined);
+  const { root, lockPattern } = backendLayout(backend);
+  for await (const file of glob(lockPattern(stack), { cwd: root })) {
+    const text = await ifMissing(readFile(join(root, file), "utf8"), undefined);
     if (text === undefined) continue; // The lock has just been released.
     const { pid, hostname: host } = lockSchema.parse(JSON.parse(text));
     holders.push({ host, pid });

@@ -1,5 +1,7 @@
 /** Recovers the state of a stack after a killed command: pending operations, half-done replacements and deletions. */
+
 import { z } from "zod";
+import { fieldManagerField, fieldManagerPrefix } from "../../../pulumi-internals/state-fields.ts";
 
 const resourceSchema = z.looseObject({
   urn: z.string(),
@@ -88,7 +90,7 @@ function objectId({ type, inputs }: StateResource): string | undefined {
 }
 
 const managedSchema = z.looseObject({
-  __fieldManager: z.string(),
+  [fieldManagerField]: z.string(),
   metadata: z.object({ managedFields: z.array(z.object({ manager: z.string(), operation: z.string() })) }),
 });
 
@@ -105,9 +107,9 @@ export function withFieldManagers(deployment: unknown): Readonly<Record<string, 
   const resources = state.resources.map((resource) => {
     const { data } = managedSchema.safeParse(resource.outputs);
     const fields = data?.metadata.managedFields.filter(({ operation }) => operation === "Apply") ?? [];
-    const own = fields.map(({ manager }) => manager).filter((manager) => manager.startsWith("pulumi-kubernetes-"));
-    if (data === undefined || own[0] === undefined || own.includes(data.__fieldManager)) return resource;
-    return { ...resource, outputs: { ...(resource.outputs as object), __fieldManager: own[0] } };
+    const own = fields.map(({ manager }) => manager).filter((manager) => manager.startsWith(fieldManagerPrefix));
+    if (data === undefined || own[0] === undefined || own.includes(data[fieldManagerField])) return resource;
+    return { ...resource, outputs: { ...(resource.outputs as object), [fieldManagerField]: own[0] } };
   });
   return resources.some((resource, at) => resource !== state.resources[at]) ? { ...state, resources } : undefined;
 }

@@ -1,5 +1,5 @@
+import { readHistory, readSecret, readState } from "../../../pulumi-internals/file-backend.ts";
 import { messageOf, RunFailure } from "../../../schema/errors.ts";
-import { readHistory, readSecret, readState } from "./file-backend.ts";
 import { historySchema } from "./first-deployment.ts";
 import { type PulumiSettings, runPulumi } from "./pulumi-command.ts";
 import { translatePulumiError } from "./pulumi-errors.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { withKubernetesPlugin } from "../../../ci/force-new.ts";
 import { diffGraphs } from "../../../ci/graph-diff.ts";
+import { withKubernetesPlugin } from "../../../pulumi-internals/force-new.ts";
 import type { RenderedResource } from "../../../stacks/render.ts";
 import { sampleGraph } from "../../../stacks/sample.ts";
 import { OrreryHome } from "../../../toolchain/home.ts";

@@ -2,8 +2,8 @@ import { expect, test } from "vitest";
 import { findDifference } from "../../../stacks/state-difference.ts";
 
 type Inputs = Record<string, unknown>;
-const identity = { type: "kubernetes:core/v1:Secret", name: "one" };
-const declared = (inputs: Inputs) => ({ ...identity, urn: "", custom: true, secrets: [], inputs, kept: ["spec.kept"] });
+const identity = { urn: "", type: "kubernetes:core/v1:Secret", name: "one" };
+const declared = (inputs: Inputs) => ({ ...identity, custom: true, secrets: [], inputs, kept: ["spec.kept"] });
 const recorded = (inputs: Inputs) => ({ ...identity, inputs, outputs: {}, isExternal: false });
 const differenceOf = (now: Inputs, before: Inputs) =>
   findDifference({ resources: [declared(now)], reads: [] }, [recorded(before)]);

@@ -4,19 +4,19 @@ import { describe, expect, test } from "vitest";
 import type { NetworkInputs } from "../../../../library/components.ts";
 import { clusterTarget, Network, Run, Simulation } from "../../../../library/components.ts";
 import { defineExperiment } from "../../../../library/index.ts";
+import { unknownOutput } from "../../../../pulumi-internals/outputs.ts";
+import { replayedState } from "../../../../pulumi-internals/stack-state.ts";
 import { pendingValue } from "../../../../schema/files/pending-values.ts";
 import { holdName } from "../../../../schema/run/spec.ts";
-import { unknownOutput } from "../../../../stacks/component/inputs.ts";
 import type { RenderedResource } from "../../../../stacks/render.ts";
 import { render, withoutSecrets } from "../../../../stacks/render.ts";
 import { mockExistingResource, sampleSecret } from "../../../../stacks/sample.ts";
-import { replayedState } from "../../../../targets/providers.ts";
 
 const file = "test/e2e/aging-chain.yaml";
 
 /** Previews a program on the state that an earlier graph would leave. */
 function preview(program: () => unknown, deployed: readonly RenderedResource[] = []): Promise<RenderedResource[]> {
-  const state = deployed.map(({ type, name, inputs }) => ({ type, name, outputs: inputs }));
+  const state = deployed.map(({ urn, type, name, inputs }) => ({ urn, type, name, outputs: inputs }));
   return replayedState.run(state, () => render(() => void program(), undefined, mockExistingResource));
 }
 

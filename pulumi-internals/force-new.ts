@@ -6,10 +6,19 @@ import services from "@pulumi/pulumi/proto/provider_grpc_pb.js";
 import messages, { type DiffResponse } from "@pulumi/pulumi/proto/provider_pb.js";
 import structs from "google-protobuf/google/protobuf/struct_pb.js";
 import { EnvironmentError } from "../schema/errors.ts";
-import type { RenderedResource } from "../stacks/render.ts";
+import { inputsField } from "./state-fields.ts";
+
+type Fields = Readonly<Record<string, unknown>>;
+
+interface DeclaredResource {
+  readonly urn: string;
+  readonly type: string;
+  readonly name: string;
+  readonly inputs: Fields;
+}
 
 /** Returns the changed fields that force the replacement of a resource. The list is empty for an in-place update. */
-export type ReplacingFields = (before: RenderedResource, after: RenderedResource) => Promise<readonly string[]>;
+export type ReplacingFields = (before: DeclaredResource, after: DeclaredResource) => Promise<readonly string[]>;
 
 /**
  * The provider settings that all cluster targets share. Without a cluster, the plugin computes the diff from the inputs
@@ -52,7 +61,6 @@ export async function withKubernetesPlugin<Result>(
   }
 }
 
-type Fields = Readonly<Record<string, unknown>>;
 type Json = Parameters<typeof structs.Struct.fromJavaScript>[0];
 
 /**
@@ -72,7 +80,7 @@ async function callPlugin<Response>(
 }
 
 /** Returns the Pulumi state of an object that matches its inputs exactly. */
-function stateOf({ name, inputs }: RenderedResource) {
+function stateOf({ name, inputs }: DeclaredResource) {
   const metadata = { name, ...(inputs.metadata as Fields | undefined) };
-  return toPluginJson({ ...inputs, metadata, __inputs: inputs });
+  return toPluginJson({ ...inputs, metadata, [inputsField]: inputs });
 }

@@ -1,9 +1,9 @@
 import { mkdir, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
-import { readHistory, readSecret, readState } from "../../../../../engine/network/pulumi/file-backend.ts";
-import { recordedResourcesIn } from "../../../../../engine/network/pulumi/recorded-resources.ts";
-import { fakeHome } from "../../../../support/stubs/fake-pulumi.ts";
+import { recordedResourcesIn } from "../../../engine/network/pulumi/recorded-resources.ts";
+import { readHistory, readSecret, readState } from "../../../pulumi-internals/file-backend.ts";
+import { fakeHome } from "../../support/stubs/fake-pulumi.ts";
 
 // Pulumi 3.246 encrypted `{"key":"a"}` with the passphrase "example".
 const salt = "v1:FF/UipBWxKE=:v1:2fZuWhnv5rVM52Ak:or9klXKS1bI/LaWFeglwonVjyrdoAg==";

@@ -3,16 +3,16 @@
  * to start and to derive its key. These functions never write. They return undefined for other backends, formats and
  * passphrases, and the caller then asks pulumi, which also reports any error.
  */
+
 import { createDecipheriv, pbkdf2 } from "node:crypto";
 import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { z } from "zod";
-import type { PulumiSettings } from "./pulumi-command.ts";
-import { isSecret } from "./recorded-resources.ts";
+import { backendLayout } from "./backend-layout.ts";
+import { isSecret } from "./state-fields.ts";
 
-type Environment = PulumiSettings["env"];
+type Environment = Readonly<Record<string, string | undefined>>;
 
 const checkpointSchema = z.object({
   version: z.literal(3),
@@ -26,7 +26,7 @@ const checkpointSchema = z.object({
 /** Returns the output of `pulumi stack export --show-secrets`. */
 export const readState = (env: Environment, stack: string) =>
   ifReadable(async () => {
-    const file = join(backendFolder(env, "stacks"), `${stack}.json`);
+    const file = backendLayout(env.PULUMI_BACKEND_URL ?? "").checkpoint(stack);
     const { version, checkpoint } = checkpointSchema.parse(JSON.parse(await readFile(file, "utf8")));
     const key = await keyOf(env, checkpoint.latest.secrets_providers.state.salt);
     const deployment: unknown = JSON.parse(JSON.stringify(checkpoint.latest), (_name, value: unknown) => {
@@ -40,7 +40,7 @@ export const readState = (env: Environment, stack: string) =>
 /** Returns the last entries of `pulumi stack history --json`, the latest first. */
 export const readHistory = (env: Environment, stack: string, length: number): Promise<unknown[] | undefined> =>
   ifReadable(async () => {
-    const folder = join(backendFolder(env, "history"), stack);
+    const folder = backendLayout(env.PULUMI_BACKEND_URL ?? "").history(stack);
     const files = (await readdir(folder)).filter((name) => name.includes("history.json") && !name.endsWith(".attrs"));
     const latest = files.sort().reverse().slice(0, length);
     return await Promise.all(latest.map(async (name) => JSON.parse(await readFile(join(folder, name), "utf8"))));
@@ -54,10 +54,6 @@ export const readSecret = (env: Environment, salt: unknown, value: unknown): Pro
   });
 
 const ifReadable = <Result>(read: () => Promise<Result>): Promise<Result | undefined> => read().catch(() => undefined);
-
-/** @throws TypeError if the backend is not a folder */
-const backendFolder = (env: Environment, kind: "stacks" | "history"): string =>
-  join(fileURLToPath(env.PULUMI_BACKEND_URL ?? ""), ".pulumi", kind, "orrery");
 
 const keys = new Map<string, Promise<Buffer>>();
 

@@ -1,0 +1,63 @@
+/** Each test fails if a new version of Pulumi's SDK changes one of the private details that Orrery uses. */
+import * as k8s from "@pulumi/kubernetes";
+import * as pulumi from "@pulumi/pulumi";
+import { expect, test } from "vitest";
+import { inspectOutput, knownValue, providerSetting, unknownOutput } from "../../../pulumi-internals/outputs.ts";
+import { isMocked, withLocalStorage } from "../../../pulumi-internals/runtime.ts";
+import { isSecret } from "../../../pulumi-internals/state-fields.ts";
+import { pendingValue, withoutOutputs } from "../../../schema/files/pending-values.ts";
+import { render, renderWith } from "../../../stacks/render.ts";
+
+test("an output reveals its value, whether it is known, and the resources that it depends on", async () => {
+  await render(async () => {
+    const resource = new pulumi.ComponentResource("test:index:Part", "part");
+    const { isKnown, value, dependencies } = await inspectOutput(resource.urn);
+    expect([isKnown, value, [...dependencies]]).toEqual([true, expect.stringMatching(/::part$/), [resource]]);
+    expect(await inspectOutput(unknownOutput())).toMatchObject({ isKnown: false, value: undefined });
+    expect(await knownValue([pulumi.output(1)])).toEqual([1]);
+    expect(await knownValue([1, unknownOutput()])).toBeUndefined();
+  });
+});
+
+test("an output can be recognized without the SDK", () => {
+  expect(withoutOutputs({ image: pulumi.output("a") })).toEqual({ image: pendingValue });
+});
+
+test("a preview distinguishes the given, absent and pending settings of a provider", async () => {
+  await render(async () => {
+    const provider = new k8s.Provider("cluster", { context: "one", kubeconfig: unknownOutput<string>() });
+    const setting = (name: string) => inspectOutput(providerSetting(provider, name));
+    expect(await setting("context")).toMatchObject({ isKnown: true, value: "one" });
+    expect(await setting("cluster")).toMatchObject({ isKnown: true, value: undefined });
+    expect(await setting("kubeconfig")).toMatchObject({ isKnown: false });
+  });
+});
+
+test("concurrent programs have their own runtime state", async () => {
+  const program = (value: string) =>
+    withLocalStorage(async () => {
+      pulumi.runtime.setConfig("test:key", value);
+      await Promise.resolve();
+      return pulumi.runtime.getConfig("test:key");
+    });
+  expect(await Promise.all([program("a"), program("b")])).toEqual(["a", "b"]);
+});
+
+test("mocks are detected", async () => {
+  expect(withLocalStorage(isMocked)).toBe(false);
+  await render(() => expect(isMocked()).toBe(true));
+});
+
+test("a serialized secret has the known signature", async () => {
+  let inputs: Record<string, unknown> = {};
+  await renderWith(() => void new k8s.core.v1.ConfigMap("map", { data: pulumi.secret({ key: "a" }) }), {
+    stack: "test",
+    isPreview: false,
+    resource: (args) => {
+      inputs = args.inputs;
+      return {};
+    },
+  });
+  expect(isSecret(inputs.data)).toBe(true);
+  expect(isSecret(inputs.kind)).toBe(false);
+});
