@@ -56,6 +56,8 @@ const deployments: readonly Deployment[] = [
 
 /** The name of the example of a user's own Pulumi program, and of its experiment. */
 const ownProgram = "own-program";
+/** The name of the program with a `Network` and its runs, and of that network. */
+const gatedProgram = "gated-program";
 
 /** The version being recorded. */
 export interface Release {
@@ -73,11 +75,12 @@ export async function recordDeployments(release: Release): Promise<void> {
   await writeFile(join(release.home, "passphrase"), "recorded release\n");
   try {
     await recordOwnProgram(release);
+    await recordGatedProgram(release);
     for (const deployment of deployments) await recordDeployment(release, deployment);
     // Stop the cluster so that nothing writes to the volumes while they are copied.
     await orrery(release, "local", "down");
     for (const { experiment } of deployments) await recordVolumes(release, experiment.name);
-    await recordVolumes(release, ownProgram);
+    for (const name of [ownProgram, gatedProgram]) await recordVolumes(release, name);
   } finally {
     await orrery(release, "local", "reset");
   }
@@ -129,26 +132,48 @@ async function recordDeployment(release: Release, { experiment, first }: Deploym
   }
 }
 
-/** Deploys the example of a user's own Pulumi program with plain `pulumi up`, and records the program and its stack. */
+/** Records the example of a user's own Pulumi program, which describes its cluster, images and root secret itself. */
 async function recordOwnProgram(release: Release): Promise<void> {
-  const folder = join(release.output, "stacks", ownProgram);
-  const program = join(folder, "program");
-  const project = join(release.home, ownProgram);
-  await cp(join(release.checkout, "examples", ownProgram), program, {
-    recursive: true,
-    filter: (path) => !path.endsWith(".md"),
-  });
-  await linkOwnProgram(program, project, release.checkout);
   await orrery(release, "local", "up");
   const loaded = await orrery(release, "images", "load", "kv", "driver", "shell", "--json");
   const images = z.array(z.object({ name: z.string(), reference: z.string() })).parse(JSON.parse(loaded));
+  await recordProgram(release, ownProgram, join(release.checkout, "examples", ownProgram), [
+    ["--secret", "rootSecret", "5a".repeat(32)],
+    ...images.map(({ name, reference }) => ["--path", `images.${name}`, reference]),
+  ]);
+}
+
+/** Records a program whose state has a generated root secret, a pass and a failure. */
+async function recordGatedProgram(release: Release): Promise<void> {
+  const source = join(import.meta.dirname, gatedProgram);
+  const pulumi = await recordProgram(release, gatedProgram, source, [["orrery:target", "local"]]);
+  const { verdicts } = JSON.parse(await pulumi("stack", "output", "--json"));
+  if (String(verdicts) !== "pass,fail") throw new Error(`the runs of ${gatedProgram} ended with ${verdicts}`);
+}
+
+/**
+ * Deploys a key-value store with plain `pulumi up`, and records the program and its stack.
+ *
+ * @param settings The arguments of each `pulumi config set`
+ */
+async function recordProgram(
+  release: Release,
+  name: string,
+  source: string,
+  settings: readonly (readonly string[])[],
+): Promise<PulumiCommand> {
+  const folder = join(release.output, "stacks", name);
+  const program = join(folder, "program");
+  const project = join(release.home, name);
+  await cp(source, program, { recursive: true, filter: (path) => !path.endsWith(".md") });
+  await linkOwnProgram(program, project, release.checkout);
   const pulumi = await pulumiOf(release, project, "dev");
   await pulumi("stack", "init");
-  await pulumi("config", "set", "--secret", "rootSecret", "5a".repeat(32));
-  for (const { name, reference } of images) await pulumi("config", "set", "--path", `images.${name}`, reference);
+  for (const setting of settings) await pulumi("config", "set", ...setting);
   await pulumi("up", "--yes", "--skip-preview");
-  await writeKeys(release, ownProgram);
+  await writeKeys(release, name);
   await recordStack(release, pulumi, folder);
+  return pulumi;
 }
 
 async function pulumiOf(release: Release, cwd: string, stack: string): Promise<PulumiCommand> {
