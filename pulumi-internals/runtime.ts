@@ -1,8 +1,36 @@
 import * as pulumi from "@pulumi/pulumi";
+import * as settings from "@pulumi/pulumi/runtime/settings.js";
 import * as state from "@pulumi/pulumi/runtime/state.js";
 
-/** This function gives a program its own runtime state. It is missing from the type declarations. */
-export const { withLocalStorage } = state as unknown as { withLocalStorage<Result>(program: () => Result): Result };
+/** These functions are missing from the type declarations. */
+interface RuntimeInternals {
+  /** Gives a program its own runtime state. */
+  withLocalStorage<Result>(program: () => Result): Result;
+  getStore(): { readonly supportsResourceHooks: boolean; readonly settings: { engine?: object } };
+  /** Waits for the pending registrations of the current program. */
+  waitForRPCs(): Promise<void>;
+  _reset(): void;
+}
+
+const runtime = { ...state, ...settings } as unknown as RuntimeInternals;
+export const { withLocalStorage, waitForRPCs } = runtime;
+
+/** The engine of a mocked program that runs inside a real one, which logs the same messages itself. */
+const silentEngine = { log: (_request: unknown, respond: () => void) => respond() };
+
+/**
+ * Like `setMocks`, but only for the current program, which must have its own runtime state. `setMocks` also replaces the
+ * process-wide connection to the engine. Once that is reset, a real program in this process connects again.
+ */
+export async function setLocalMocks(...args: Parameters<typeof pulumi.runtime.setMocks>): Promise<void> {
+  const isSet = pulumi.runtime.setMocks(...args);
+  withLocalStorage(runtime._reset);
+  if (process.env.PULUMI_NODEJS_ENGINE) runtime.getStore().settings.engine = silentEngine;
+  await isSet;
+}
+
+/** Returns false for a Pulumi CLI before version 3.182, on which the registration of a hook would fail. */
+export const supportsHooks = (): boolean => runtime.getStore().supportsResourceHooks;
 
 /** Returns true in a unit test and while a program is rendered. It then has neither an engine nor a cluster. */
 export const isMocked = (): boolean => "mocks" in Object(pulumi.runtime.getMonitor());

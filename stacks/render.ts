@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
-import { withLocalStorage } from "../pulumi-internals/runtime.ts";
+import { setLocalMocks, waitForRPCs, withLocalStorage } from "../pulumi-internals/runtime.ts";
 import { signatureKey } from "../pulumi-internals/state-fields.ts";
 import { withUncaughtErrors } from "../pulumi-internals/uncaught-errors.ts";
 
@@ -66,7 +66,7 @@ async function registerResources(build: () => void | Promise<void>, mocks: Mocks
   const inputs = new Map<string, Record<string, unknown>>();
   const read = new Set<string>();
   const registrations: pulumi.ResourceTransformationArgs[] = [];
-  await pulumi.runtime.setMocks(
+  await setLocalMocks(
     {
       newResource: (args) => {
         const { id = `${args.name}-id`, outputs } = mocks.resource(args);
@@ -100,8 +100,7 @@ async function registerResources(build: () => void | Promise<void>, mocks: Mocks
     }
     return {};
   });
-  // This waits for pending registrations.
-  await pulumi.runtime.disconnect();
+  await waitForRPCs();
   if (failure !== undefined) {
     throw failure;
   }

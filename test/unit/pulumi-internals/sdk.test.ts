@@ -1,9 +1,9 @@
 /** Each test fails if a new version of Pulumi's SDK changes one of the private details that Orrery uses. */
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { inspectOutput, knownValue, providerSetting, unknownOutput } from "../../../pulumi-internals/outputs.ts";
-import { isMocked, withLocalStorage } from "../../../pulumi-internals/runtime.ts";
+import { isMocked, supportsHooks, withLocalStorage } from "../../../pulumi-internals/runtime.ts";
 import { isSecret } from "../../../pulumi-internals/state-fields.ts";
 import { pendingValue, withoutOutputs } from "../../../schema/files/pending-values.ts";
 import { render, renderWith } from "../../../stacks/render.ts";
@@ -46,6 +46,28 @@ test("concurrent programs have their own runtime state", async () => {
 test("mocks are detected", async () => {
   expect(withLocalStorage(isMocked)).toBe(false);
   await render(() => expect(isMocked()).toBe(true));
+});
+
+test("a program keeps its connection to the engine while it renders another one", async () => {
+  pulumi.runtime.resetOptions("outer", "dev", -1, "", "127.0.0.1:9", false, "organization");
+  onTestFinished(() => pulumi.runtime.resetOptions("project", "stack", -1, "", "", false, ""));
+  const rendering = Promise.withResolvers<void>();
+  const checked = Promise.withResolvers<void>();
+  const rendered = render(async () => {
+    rendering.resolve();
+    await checked.promise;
+  });
+  await rendering.promise;
+  const monitor = pulumi.runtime.getMonitor();
+  expect([isMocked(), pulumi.getProject()]).toEqual([false, "outer"]);
+  checked.resolve();
+  await rendered;
+  expect(pulumi.runtime.getMonitor()).toBe(monitor);
+});
+
+test("the support for hooks is known", async () => {
+  expect(withLocalStorage(supportsHooks)).toBe(false);
+  await render(() => expect(supportsHooks()).toBe(true));
 });
 
 test("a serialized secret has the known signature", async () => {
