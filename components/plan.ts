@@ -15,7 +15,7 @@ export type DeploymentPlan = ReturnType<typeof planDeployment>;
 
 /** Plans a deployment. By default, it assumes that nothing is deployed yet. */
 export function planDeployment(
-  { experiment: written, assumed = {} }: Pick<LoadedExperiment, "experiment" | "assumed">,
+  { experiment: written, assumed = {}, slot }: Pick<LoadedExperiment, "experiment" | "assumed" | "slot">,
   traits: TargetTraits,
   deployed: Deployed = nothingDeployed,
 ) {
@@ -28,6 +28,7 @@ export function planDeployment(
     traits,
     images: imagesOf(experiment, traits.pullsImages),
     hasPages: hasPages(experiment),
+    isCopy: slot !== undefined, // The copies that a study deploys claim no host names.
     deployed,
     known, // The settings that the existing data was created with.
     wanted, // The data that the new deployment needs.

@@ -23,6 +23,7 @@ import { InputResolver, inputSecretPath } from "./inputs.ts";
 import { childNamesOf, dataInState, stateOfNetwork } from "./network-state.ts";
 import { clusterOf, withMutableConfigMaps } from "./provider-access.ts";
 import { planFromState, planOnVolumes } from "./stored-data.ts";
+import { withholdHosts } from "./withheld-hosts.ts";
 
 export interface NetworkRequest extends Omit<SimulationArgs, "experiment" | "target" | "rootSecret"> {
   readonly loaded: Pick<LoadedExperiment, "experiment" | "assumed">;
@@ -71,7 +72,12 @@ export async function declareNetwork(parent: pulumi.Resource, component: string,
     rootSecret: request.rootSecret ?? ((program) => keepRootSecret(program, state)),
     prefix,
     secretData: (path) => (path === inputSecretPath ? inputs.secretData : awaitsSecrets ? unknownOutput() : undefined),
-    transformations: [...ofConfigMaps, (child) => void children.push(child), inputs.transformation],
+    transformations: [
+      ...ofConfigMaps,
+      withholdHosts(plan, state, connect),
+      (child) => void children.push(child),
+      inputs.transformation,
+    ],
   });
   return { ...declared, name, plan, target, state, inputs, children, ofConfigMaps };
 }

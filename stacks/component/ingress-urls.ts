@@ -1,9 +1,12 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import type { V1IngressSpec } from "@kubernetes/client-node";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
+import { isPlaceholder } from "../../components/kubernetes/ingress-hosts.ts";
 import { namespaceOf } from "../../components/names.ts";
 import type { DeclaredNetwork } from "./declare-network.ts";
 import { clusterOf } from "./provider-access.ts";
+import { noUrlWarning } from "./withheld-hosts.ts";
 
 /** The time that an ingress controller gets to publish its address. ingress-nginx does that once a minute. */
 const addressLimitMs = 90_000;
@@ -12,16 +15,22 @@ const addressLimitMs = 90_000;
 export function ingressUrls(network: DeclaredNetwork): pulumi.Output<Record<string, string>> {
   const entries = network.children.flatMap(({ resource, props }) => {
     if (!k8s.networking.v1.Ingress.isInstance(resource)) return [];
-    const { rules, tls }: k8s.types.output.networking.v1.IngressSpec = props.spec;
-    return rules.map(({ host, http }) => [
-      http.paths[0]?.backend.service.name,
-      host
-        ? pulumi.interpolate`${tls ? "https" : "http"}://${host}/`
-        : resource.id.apply(() => assignedUrl(network, resource, props.metadata.name)),
-    ]);
+    return pulumi
+      .output<V1IngressSpec>(props.spec)
+      .apply(({ rules = [], tls }) =>
+        rules
+          .filter(({ host }) => !isPlaceholder(host))
+          .map(({ host, http }) => [
+            http?.paths[0]?.backend.service?.name,
+            host
+              ? `${tls ? "https" : "http"}://${host}/`
+              : resource.id.apply(() => assignedUrl(network, resource, props.metadata.name)),
+          ]),
+      );
   });
   return pulumi
     .output(entries)
+    .apply((all) => pulumi.output(all.flat()))
     .apply((all): Record<string, string> => Object.fromEntries(all.filter(([, url]) => url !== undefined)));
 }
 
@@ -39,10 +48,6 @@ async function assignedUrl({ target, plan }: DeclaredNetwork, ingress: pulumi.Re
     found = await sleep(1_000).then(read);
   const { url, rival } = found ?? {};
   if (url !== undefined && rival === undefined) return url;
-  const problem =
-    rival === undefined
-      ? `No ingress controller has given ${name} an address, so it has no URL.`
-      : `${name} has no URL, because an Ingress in ${rival} also has no host. Set \`host\` for one of them.`;
-  await pulumi.log.warn(`${problem} \`orrery open ${name}\` still opens it.`, ingress);
+  await pulumi.log.warn(noUrlWarning(name, rival), ingress);
   return undefined;
 }

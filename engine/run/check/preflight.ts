@@ -17,6 +17,7 @@ import { coreApi, kubeConfigOf, withClusterErrors } from "../../../targets/kube-
 import { capacityChecks } from "../../../targets/preflight/capacity-checks.ts";
 import { freeCapacityOf } from "../../../targets/preflight/free-capacity.ts";
 import { architectureCheckName, imageArchitectureChecks } from "../../../targets/preflight/image-architectures.ts";
+import { controllerCheckName, ingressChecks } from "../../../targets/preflight/ingress-checks.ts";
 import { chaosMeshCheck, linkAgentCheck, memberAgentCheck } from "../../../targets/preflight/link-access.ts";
 import { nameCheck } from "../../../targets/preflight/name-check.ts";
 import { nodeChecks } from "../../../targets/preflight/node-checks.ts";
@@ -35,7 +36,7 @@ import { earlyFaultChecks, linkFaultChecks } from "./fault-support.ts";
 export async function preflightChecks(
   chosen: ChosenTarget,
   connection: TargetConnection,
-  { experiment, traits, images: names }: DeploymentPlan,
+  { experiment, traits, images: names, isCopy }: DeploymentPlan,
 ): Promise<Check[]> {
   const { images, missing } = await findImages(chosen.module, chosen.settings, names);
   const graph = await peakGraph({ experiment, traits }, images);
@@ -49,6 +50,7 @@ export async function preflightChecks(
   const checks = [
     ...capacityChecks(needs, free, clusterFlags(chosen), chosen.settings.options.autoscaling === "true"),
     await nameCheck(config, graph, experiment.name),
+    ...(await ingressChecks(config, graph, { namespace, isCopy })),
     ...(await secretChecks(config, experiment)),
     ...(changesLinks(experiment) ? [await linkCheck(traits, config, experiment.name, images)] : []),
     ...nodeChecks(experiment, { version: free.version, nodes }),
@@ -152,7 +154,8 @@ export async function requirePreflight(
 ): Promise<void> {
   const checks = await preflightChecks(chosen, connection, plan);
   for (const { name, status, found, needed } of checks) {
-    if (name === architectureCheckName && status === "warn") reporter.warn(`${found}; needed: ${needed}`);
+    if ([architectureCheckName, controllerCheckName].includes(name) && status === "warn")
+      reporter.warn(`${found}; needed: ${needed}`);
   }
   const cluster = `context "${connection.context}"`;
   requirePassed(checks, plan.experiment, cluster);

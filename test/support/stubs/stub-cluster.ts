@@ -2,6 +2,7 @@ import { writeFile } from "node:fs/promises";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { text as readText } from "node:stream/consumers";
+import { KubeConfig } from "@kubernetes/client-node";
 import { onTestFinished } from "vitest";
 import type { ObjectStore } from "./object-store.ts";
 
@@ -30,6 +31,8 @@ export interface StubCluster {
   readonly items?: Readonly<Record<string, readonly object[]>>;
   /** Serves all requests inside the namespace of an experiment. */
   readonly store?: ObjectStore;
+  /** The paths that the user may not access. */
+  readonly forbidden?: readonly string[];
   /** Called before each response. */
   readonly onRequest?: (path: string) => void;
 }
@@ -40,6 +43,7 @@ export async function stubCluster({
   data,
   items: extraItems,
   store,
+  forbidden = [],
   onRequest,
 }: StubCluster = {}): Promise<string> {
   const responses: Readonly<Record<string, object>> = {
@@ -67,7 +71,9 @@ export async function stubCluster({
           ? [{ metadata: { name: "stored-data" }, data }]
           : (extraItems?.[pathname.split("/").at(-1) ?? ""] ?? []);
     const stored = store?.respond(request.method ?? "GET", url, await readText(request));
-    const [status, body] = stored ?? [200, responses[pathname] ?? { items }];
+    const [status, body] =
+      stored ??
+      (forbidden.includes(pathname) ? [403, { message: "forbidden" }] : [200, responses[pathname] ?? { items }]);
     response.writeHead(status, { "content-type": "application/json" });
     response.end(JSON.stringify(body));
   });
@@ -87,4 +93,14 @@ export async function writeKubeconfig(path: string, context: string, server: str
   });
   await writeFile(path, text);
   return path;
+}
+
+/** Starts a stub API server, and returns a client configuration for it. */
+export async function connectToStub(cluster: StubCluster = {}): Promise<KubeConfig> {
+  const config = new KubeConfig();
+  config.loadFromClusterAndUser(
+    { name: "it", server: await stubCluster(cluster), skipTLSVerify: true },
+    { name: "me" },
+  );
+  return config;
 }

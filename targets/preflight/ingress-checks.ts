@@ -1,0 +1,79 @@
+import type { KubeConfig, V1Ingress } from "@kubernetes/client-node";
+import {
+  classOf,
+  findRival,
+  hasPlaceholder,
+  hasRoute,
+  placeholderDomains,
+  routesOf,
+} from "../../components/kubernetes/ingress-hosts.ts";
+import { advisoryCheck, type Check, check } from "../../toolchain/doctor.ts";
+import { listIfAllowed, listIngresses } from "../ingress-url.ts";
+import type { GraphObject } from "./resource-requirements.ts";
+
+export const controllerCheckName = "ingress controller";
+
+/**
+ * These controllers configure a load balancer outside the cluster. It cannot reach a ClusterIP Service, or the
+ * NetworkPolicies block it because it is not a pod.
+ */
+const externalControllers = ["ingress.k8s.aws/alb", "eks.amazonaws.com/alb", "azure/application-gateway"];
+
+interface CheckedNetwork {
+  readonly namespace: string;
+  /** True for a study's copy of a network, which claims no hosts. */
+  readonly isCopy: boolean;
+}
+
+/** Checks that the Ingresses of a network can be served. A network without any has no checks. */
+export async function ingressChecks(
+  config: KubeConfig,
+  graph: readonly GraphObject[],
+  { namespace, isCopy }: CheckedNetwork,
+): Promise<Check[]> {
+  const wanted = graph
+    .filter(({ type }) => type.endsWith(":Ingress"))
+    .map(({ inputs }): V1Ingress => ({ ...inputs, metadata: { ...Object(inputs.metadata), namespace } }));
+  if (wanted.length === 0 || isCopy) return [];
+  return await Promise.all([hostCheck(config, wanted, namespace), controllerCheck(config, wanted)]);
+}
+
+/** A network keeps the hosts that it already serves, so that an existing conflict does not block its updates. */
+async function hostCheck(config: KubeConfig, wanted: readonly V1Ingress[], namespace: string): Promise<Check> {
+  const all = await listIngresses(config);
+  const own = all.filter(({ metadata }) => metadata?.namespace === namespace);
+  const isKeptCopy = own.some((ingress) => hasPlaceholder(ingress, placeholderDomains.copy));
+  const taken = (isKeptCopy ? [] : wanted).flatMap((ingress) =>
+    routesOf(ingress)
+      .filter((route) => route.host !== "" && !own.some((deployed) => hasRoute(deployed, route)))
+      .flatMap((route) => {
+        const rival = findRival(all, ingress, [route])?.metadata;
+        return rival === undefined ? [] : [`${route.host} is served by the Ingress ${rival.namespace}/${rival.name}`];
+      }),
+  );
+  return check(
+    "ingress hosts",
+    taken.length === 0,
+    taken.join(", ") || "no conflict",
+    "hosts that no other namespace serves",
+    "Choose another host, or remove the other Ingress or its network.",
+  );
+}
+
+async function controllerCheck(config: KubeConfig, wanted: readonly V1Ingress[]): Promise<Check> {
+  const classes = await listIfAllowed(config, (api) => api.listIngressClass());
+  const external = classes.find(
+    ({ metadata, spec }) =>
+      externalControllers.includes(spec?.controller ?? "") &&
+      wanted.some((ingress) => classOf(ingress) === metadata?.name),
+  );
+  return advisoryCheck(
+    controllerCheckName,
+    external === undefined,
+    external === undefined
+      ? "no known problem"
+      : `the IngressClass ${external.metadata?.name} uses a load balancer outside the cluster (${external.spec?.controller}), which cannot reach the web apps`,
+    "an `ingressClass` whose controller proxies from pods, such as Traefik",
+    "Change the target option `ingressClass`, or use `orrery open`, which needs no Ingress.",
+  );
+}
