@@ -141,9 +141,10 @@ export function declareSimulation(parent: pulumi.Resource, name: string, args: D
 
   const { observe } = experiment;
   const isAwaited = requiredExpressions(experiment).length > 0;
+  const { hasBlocks = false } = systemOf(experiment.network);
   const observability = new Observability(
     `${prefix}observability`,
-    { experiment: experiment.name, observe, isAwaited, namespace, target },
+    { experiment: experiment.name, observe, isAwaited, hasBlocks, namespace, target },
     inside,
   );
   const { telemetry } = observability;

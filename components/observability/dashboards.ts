@@ -93,6 +93,8 @@ const chainDashboard: Dashboard = {
 
 const prometheusSource = { type: "prometheus", uid: "prometheus" };
 
+const scrapeInterval = `${scrapeIntervalMs / 1000}s`;
+
 /** Marks the periods of the faults in all panels of a dashboard. */
 const faultAnnotations = {
   name: "Faults",
@@ -100,7 +102,7 @@ const faultAnnotations = {
   enable: true,
   iconColor: "red",
   expr: "max by (run, fault, kind) (orrery_fault_active)",
-  step: `${scrapeIntervalMs / 1000}s`,
+  step: scrapeInterval,
   titleFormat: "{{kind}}",
   textFormat: "fault {{fault}} of run {{run}}",
 };
@@ -110,6 +112,12 @@ const systemDashboards: Dashboard[] = Object.values(systems)
   .filter(({ series }) => series.length > 0)
   .map(({ system, title, series }) => ({ uid: `orrery-${system}`, title, panels: series.map(panelOf) }));
 
+const fileOf = ({ uid }: Dashboard): string => `dashboards/${uid}.json`;
+
+/** Returns the file of the dashboard that Grafana shows as its home page. */
+export const homeDashboardPath = (hasBlocks: boolean): string =>
+  `${configPath}/${fileOf(hasBlocks ? chainDashboard : runDashboard)}`;
+
 /**
  * Returns Grafana's provisioning files: the data source, the dashboard provider and each dashboard.
  *
@@ -117,7 +125,15 @@ const systemDashboards: Dashboard[] = Object.values(systems)
  */
 export function grafanaFiles(prometheus: string): Readonly<Record<string, string>> {
   const all = [runDashboard, chainDashboard, ...systemDashboards];
-  const datasource = { name: "Prometheus", uid: "prometheus", type: "prometheus", url: prometheus, isDefault: true };
+  const datasource = {
+    name: "Prometheus",
+    ...prometheusSource,
+    url: prometheus,
+    isDefault: true,
+    access: "proxy",
+    // This is the smallest step of a panel. The default of 15 s would hide short faults.
+    jsonData: { timeInterval: scrapeInterval },
+  };
   const provider = {
     name: "orrery",
     type: "file",
@@ -125,9 +141,9 @@ export function grafanaFiles(prometheus: string): Readonly<Record<string, string
     options: { path: `${configPath}/dashboards` },
   };
   return {
-    "datasources/prometheus.yaml": json({ apiVersion: 1, datasources: [{ ...datasource, access: "proxy" }] }),
+    "datasources/prometheus.yaml": json({ apiVersion: 1, datasources: [datasource] }),
     "dashboards/provider.yaml": json({ apiVersion: 1, providers: [provider] }),
-    ...Object.fromEntries(all.map((dashboard) => [`dashboards/${dashboard.uid}.json`, json(grafanaModel(dashboard))])),
+    ...Object.fromEntries(all.map((dashboard) => [fileOf(dashboard), json(grafanaModel(dashboard))])),
   };
 }
 

@@ -4,7 +4,7 @@ import { ipRange, pods, tcp, toDns } from "../kubernetes/network-policy.ts";
 import { dataVolume } from "../kubernetes/pod.ts";
 import type { SizedVolume } from "../kubernetes/stored-data.ts";
 import { collectorConfig, jaegerConfig } from "./collector-config.ts";
-import { grafanaFiles } from "./dashboards.ts";
+import { grafanaFiles, homeDashboardPath } from "./dashboards.ts";
 import { collectorName, configPath, dataPath, ports, prometheusUrl, type ScrapeJob } from "./names.ts";
 import { type ObservabilityScope, type ObservabilityService, observabilitySelector } from "./observability-service.ts";
 import { prometheusConfig } from "./prometheus-config.ts";
@@ -137,6 +137,10 @@ export function planGrafana(scope: ObservabilityScope): ObservabilityService {
       GF_AUTH_ANONYMOUS_ENABLED: "true",
       GF_AUTH_ANONYMOUS_ORG_ROLE: "Viewer",
       GF_AUTH_DISABLE_LOGIN_FORM: "true",
+      // Without the login form, the API would still accept the default account admin:admin.
+      GF_AUTH_BASIC_ENABLED: "false",
+      GF_SECURITY_DISABLE_INITIAL_ADMIN_CREATION: "true",
+      GF_DASHBOARDS_DEFAULT_HOME_DASHBOARD_PATH: homeDashboardPath(scope.hasBlocks === true),
       GF_ANALYTICS_REPORTING_ENABLED: "false",
       GF_ANALYTICS_CHECK_FOR_UPDATES: "false",
     },

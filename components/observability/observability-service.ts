@@ -26,6 +26,8 @@ export interface ObservabilityArgs {
   readonly observe: Observe;
   /** True if the conductor queries Prometheus to evaluate objectives or faults. @default false */
   readonly isAwaited?: boolean;
+  /** True if Grafana opens with the dashboard Chain instead of Run. @default false */
+  readonly hasBlocks?: boolean;
   readonly namespace: NamespaceHandle;
   readonly target: ClusterTarget;
 }

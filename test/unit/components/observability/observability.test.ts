@@ -1,7 +1,9 @@
 import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
 import { imagesOf } from "../../../../components/images.ts";
+import { configPath } from "../../../../components/observability/names.ts";
 import type { Experiment } from "../../../../schema/experiment.ts";
+import { loadExperiment } from "../../../../schema/load.ts";
 import { runSpecSchema } from "../../../../schema/run/spec.ts";
 import { sampleGraph } from "../../../../stacks/sample.ts";
 import { loadExample } from "../../../support/experiments.ts";
@@ -245,4 +247,48 @@ test("each Grafana dashboard is a separate file, and no panel has an empty query
     expect(panels.length).toBeGreaterThan(3);
     for (const panel of panels) expect(panel.targets.every(({ expr }) => expr !== "")).toBe(true);
   }
+});
+
+describe("Grafana", () => {
+  const settingsOf = (from: typeof objects) =>
+    Object.fromEntries(
+      podOf(from, "StatefulSet grafana").containers[0]?.env.map(({ name, value }) => [name, value]) ?? [],
+    );
+
+  test("has only anonymous viewers, and neither creates nor accepts its default account", () => {
+    expect(settingsOf(objects)).toMatchObject({
+      GF_AUTH_ANONYMOUS_ORG_ROLE: "Viewer",
+      GF_AUTH_DISABLE_LOGIN_FORM: "true",
+      GF_AUTH_BASIC_ENABLED: "false",
+      GF_SECURITY_DISABLE_INITIAL_ADMIN_CREATION: "true",
+    });
+  });
+
+  test("draws panels in steps of Prometheus's scrape interval", () => {
+    const { datasources } = parse(dataOf("grafana")["datasources.prometheus.yaml"] ?? "");
+    const { global } = parse(dataOf("prometheus")["prometheus.yml"] ?? "");
+    expect([datasources[0].jsonData.timeInterval, global.scrape_interval]).toEqual(["5s", "5s"]);
+  });
+
+  test.each([
+    ["kv-observed.yaml", "Run"],
+    ["quorum.yaml", "Chain"],
+    ["evm-stack.yaml", "Chain"],
+  ])("of %s has the dashboard %s as its home page", async (file, title) => {
+    const loaded = await loadExperiment(`examples/${file}`, {
+      "observe.prometheus": "true",
+      "observe.grafana": "true",
+    });
+    const deployed = objectsOf(await sampleGraph(loaded.experiment));
+    const mounted = podOf(deployed, "StatefulSet grafana").volumes.flatMap(({ configMap }) => configMap?.items ?? []);
+    const home = settingsOf(deployed).GF_DASHBOARDS_DEFAULT_HOME_DASHBOARD_PATH;
+    const key = mounted.find(({ path }) => `${configPath}/${path}` === home)?.key ?? "";
+    expect(JSON.parse(Object(deployed.get("ConfigMap grafana")?.data)[key]).title).toBe(title);
+  });
+});
+
+test("Prometheus enables none of its APIs that change data or stop it", () => {
+  const [container] = podOf(objects, "StatefulSet prometheus").containers;
+  const flags = Object(container).args.filter((flag: string) => flag.startsWith("--web."));
+  expect(flags).toEqual(["--web.listen-address=0.0.0.0:9090"]);
 });
