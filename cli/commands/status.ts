@@ -1,6 +1,6 @@
 import { ApiException, type CoreV1Api } from "@kubernetes/client-node";
 import { z } from "zod";
-import { formatMemberStatuses, memberStatuses } from "../../engine/network/cluster/member-status.ts";
+import { currentMembers, formatMemberStatuses, memberStatuses } from "../../engine/network/cluster/member-status.ts";
 import { findStack, locateStack } from "../../engine/network/pulumi/find-stack.ts";
 import { fileInputError } from "../../schema/errors.ts";
 import { withoutGroupPods } from "../../schema/network/groups.ts";
@@ -24,9 +24,11 @@ export const command = deployedCommand()
       const fix = "Wait for the deployment to finish, or run `orrery up` again if it failed.";
       throw fileInputError(experiment, `the first deployment of the stack ${stack.name} has not finished.`, fix);
     }
-    const { namespace, members } = outputs.data;
-    const api = coreApi(kubeConfigOf((await locateStack(stack)).connection));
+    const { namespace } = outputs.data;
+    const config = kubeConfigOf((await locateStack(stack)).connection);
+    const api = coreApi(config);
     const pods = await api.listNamespacedPod({ namespace });
+    const members = await currentMembers(config, namespace, outputs.data.members, pods.items);
     const { items: nodes } = await api.listNode().catch((error: unknown) => {
       // Without permission to list nodes, the node names are still available from the pods.
       if (error instanceof ApiException && error.code === 403) return { items: [] };

@@ -1,9 +1,34 @@
-import type { V1Node, V1Pod } from "@kubernetes/client-node";
+import { AppsV1Api, type KubeConfig, type V1Node, type V1Pod } from "@kubernetes/client-node";
 import { maxListedMembers, plural } from "../../../analysis/report/format.ts";
+import { resizableSchema } from "../../../schema/actions/membership-api.ts";
 import { zoneLabel } from "../../../schema/placement/zones.ts";
 import type { Endpoint } from "../../../schema/run/spec.ts";
+import { parseJsonOrText } from "../../../workloads/core/exchange.ts";
 import { notReadyProblem } from "./node-health.ts";
 import { isReady } from "./pods.ts";
+
+/**
+ * Returns the members that a network has now. A stack's outputs have those of its last update, but a resizable network can
+ * gain and lose members without one. The conductor's pod describes such a network.
+ */
+export async function currentMembers(
+  config: KubeConfig,
+  namespace: string,
+  deployed: readonly Endpoint[],
+  pods: readonly V1Pod[],
+): Promise<readonly Endpoint[]> {
+  const variables = pods.flatMap(({ spec }) => spec?.containers ?? []).flatMap(({ env = [] }) => env);
+  const description = variables.find(({ name }) => name === "ORRERY_MEMBERS")?.value;
+  const { data: resizable } = resizableSchema.safeParse(parseJsonOrText(description ?? ""));
+  if (resizable === undefined) return deployed;
+  const fieldSelector = `metadata.name=${resizable.set}`;
+  const { items } = await config.makeApiClient(AppsV1Api).listNamespacedStatefulSet({ namespace, fieldSelector });
+  const replicas = items[0]?.spec?.replicas ?? 0;
+  if (replicas < resizable.least) return deployed; // Such a scale stops members, and does not remove them.
+  return resizable.endpoints
+    .slice(0, replicas)
+    .map((member) => deployed.find(({ pod }) => pod === member.pod) ?? member);
+}
 
 /**
  * Returns the status of each member by joining it with its pod, its node and its peer connections. `connected` is keyed

@@ -1,5 +1,12 @@
 import { describe, expect, test } from "vitest";
-import { formatMemberStatuses, memberStatuses } from "../../../../../engine/network/cluster/member-status.ts";
+import {
+  currentMembers,
+  formatMemberStatuses,
+  memberStatuses,
+} from "../../../../../engine/network/cluster/member-status.ts";
+import { loadExperiment } from "../../../../../schema/load.ts";
+import { sampleGraph } from "../../../../../stacks/sample.ts";
+import { connectToStub } from "../../../../support/stubs/stub-cluster.ts";
 
 const member = (ordinal: number, peerId?: string) => ({
   group: "g",
@@ -47,4 +54,19 @@ describe("member statuses", () => {
       "1 of 1 members are ready\ng-0  ready                 restarts 0",
     );
   });
+});
+
+test.each([
+  ["kv", 4, 4],
+  ["kv", 2, 2],
+  ["kv", 0, 3],
+  ["mesh", 4, 3],
+])("a %s network that was deployed with 3 members and is scaled to %i has %i", async (system, replicas, count) => {
+  const graph = await sampleGraph((await loadExperiment(`examples/${system}.yaml`)).experiment);
+  const pods = graph.flatMap(({ inputs }) => Object(inputs.spec).template ?? []);
+  const deployed = [0, 1, 2].map((ordinal) => ({ ...member(ordinal), pod: `${system}-${ordinal}`, zone: "a" }));
+  const config = await connectToStub({ items: { statefulsets: [{ spec: { replicas } }] } });
+  const members = await currentMembers(config, "ns", deployed, pods);
+  expect(members.map((one) => one.pod)).toEqual(Array.from({ length: count }, (_, ordinal) => `${system}-${ordinal}`));
+  expect(members[0]).toEqual(deployed[0]);
 });
