@@ -124,9 +124,11 @@ async function openPage(
   }
   const pod = await readyPod(config, service);
   await forwardUntilInterrupted(config, pod, options, session, async (url) => {
-    const address = page.name === "jaeger" ? await jaegerAddress(url, console) : url;
+    const withoutUi = page.name === "jaeger" ? await jaegerWithoutUi(url, service) : undefined;
+    if (withoutUi !== undefined) console.warn(withoutUi.warning);
+    const address = withoutUi?.queryUrl ?? url;
     console.result(address, { url: address, namespace });
-    if (options.browser && console.terminal) openInBrowser(address, console);
+    if (options.browser && console.terminal && withoutUi === undefined) openInBrowser(address, console);
   });
 }
 
@@ -190,11 +192,15 @@ function portOf({ port }: OpenOptions): number {
   throw fileInputError("--port", `${port} is not a valid port.`, "Use a number from 0 (any free port) to 65535.");
 }
 
-/** Returns the URL of the Jaeger UI, or of its query API if Jaeger was built without the UI. */
-async function jaegerAddress(url: string, console: CommandSession["console"]): Promise<string> {
+/** If Jaeger was built without its UI, returns the URL of its query API and a warning that names the alternatives. */
+export async function jaegerWithoutUi(url: string, { metadata }: V1Service) {
   const page = await (await fetch(`${url}/`)).text();
-  if (!page.includes("placeholder for the Jaeger UI")) return url;
-  console.info("this Jaeger was built from its Go module, which has no web UI; its query API works, and the");
-  console.info("traces of a run are kept in its folder as traces.json");
-  return `${url}/api/traces?service=orrery-driver&limit=20`;
+  if (!page.includes("placeholder for the Jaeger UI")) return undefined;
+  return {
+    queryUrl: `${url}/api/traces?service=orrery-driver&limit=20`,
+    warning:
+      "this Jaeger was built from source and has no web UI, so the following URL returns JSON. " +
+      `To see traces as waterfalls, run \`orrery open report ${metadata?.labels?.[instanceLabel]}\` after a run, and go to "Sampled operations". ` +
+      "A cluster that pulls images, such as kind, has Jaeger's UI.",
+  };
 }
