@@ -9,6 +9,8 @@ import type { Connector, MemberFeed, OperationContext, Outcome } from "../../wor
 import { seededRandom } from "../../workloads/core/random.ts";
 import { connect, role } from "../../workloads/quorum/connector.ts";
 import { type ChainOptions, QuorumChain } from "../support/chains/quorum-chain.ts";
+import { execute } from "../support/cli.ts";
+import { codeBlocksOf } from "../support/page-blocks.ts";
 
 /** These tests run the connector and the private transaction manager with real GoQuorum nodes on loopback. */
 let geth: string;
@@ -98,6 +100,29 @@ test.each(["tessera", "constellation"] as const)(
     expect(second).toEqual(first);
     expect(first.payload.length).toBeGreaterThan(2);
     expect(third).toEqual({ value: "0x", payload: "0x" });
+  },
+);
+
+test.each(["tessera", "constellation"] as const)(
+  "%s: the manual's script creates a contract that only the two parties can read",
+  async (privacy) => {
+    const running = await QuorumChain.start({ geth, nodes: 3, privacy });
+    chain = running;
+    const [script = ""] = codeBlocksOf("docs/reference/quorum.md", "js");
+    const [sender, party] = running.endpoints;
+    const values = [party?.attributes?.ptm, sender?.url, sender?.attributes?.ptmUrl].map(String);
+    // The word "script" takes the place of the file name in process.argv.
+    const sent = await execute(process.execPath, ["--input-type=module", "--eval", script, "script", ...values]);
+    expect(sent.code, sent.stderr).toBe(0);
+    const height = Number(await running.call(0, "eth_blockNumber"));
+    const storedAt = async (node: number) => {
+      await until(
+        `node ${node} has the block`,
+        async () => Number(await running.call(node, "eth_blockNumber")) >= height,
+      );
+      return Number(await running.call(node, "eth_getStorageAt", sent.stdout.trim(), "0x0", "latest"));
+    };
+    expect(await Promise.all([0, 1, 2].map(storedAt))).toEqual([42, 42, 0]);
   },
 );
 
