@@ -3,6 +3,7 @@ import { bodyLimit } from "hono/body-limit";
 import { z } from "zod";
 import { messageOf } from "../../schema/errors.ts";
 import { log } from "../shared/log.ts";
+import type { Admission } from "./admission.ts";
 import { envelopeSchema } from "./envelope.ts";
 import { HttpError } from "./http-error.ts";
 import { fromBase64, toBase64 } from "./keys.ts";
@@ -32,12 +33,14 @@ const sendSchema = z.object({
   to: z.array(z.string()).nullish(),
 });
 
-/**
- * Creates the API for other managers. It has one endpoint, whose request and response are encrypted with the keys of
- * both sides.
- */
+/** Responds with the public keys of all members that this manager knows, in Tessera's format. */
+const listKeys = async (context: Context, manager: Manager) =>
+  context.json({ keys: (await manager.memberKeys()).map((key) => ({ key })) });
+
+/** Creates the API for other managers. A push and its response are encrypted with the keys of both sides. */
 export function createPeerApi(parts: ApiDependencies): Hono {
   const app = createApp(parts);
+  app.get("/partyinfo/keys", (context) => listKeys(context, parts.manager));
   app.post("/v1/push", async (context) => {
     const envelope = envelopeSchema.parse(await context.req.json());
     return context.json(await parts.manager.acceptPush(envelope));
@@ -50,14 +53,15 @@ export function createPeerApi(parts: ApiDependencies): Hono {
  * returns them. Tessera's third-party API has `/storeraw`. With Constellation, clients use `/sendraw` and must name the
  * recipients immediately.
  */
-export function createClientApi(parts: ApiDependencies): Hono {
+export function createClientApi(parts: ApiDependencies, admission: Pick<Admission, "obstacle">): Hono {
   const { manager, metrics, mode, store } = parts;
   const app = createApp(parts);
-  for (const path of ["/healthz", "/readyz"]) app.get(path, (context) => context.text("ok\n"));
+  app.get("/healthz", (context) => context.text("ok\n"));
+  app.get("/readyz", (context) => context.text(`${admission.obstacle ?? "ok"}\n`, admission.obstacle ? 503 : 200));
   app.get("/metrics", async (context) => context.text(metrics.text(await store.count())));
   app.get("/upcheck", (context) => context.text("I'm up!"));
   app.get("/keys", (context) => context.json({ keys: [{ key: manager.ownKey }] }));
-  app.get("/partyinfo/keys", (context) => context.json({ keys: manager.memberKeys.map((key) => ({ key })) }));
+  app.get("/partyinfo/keys", (context) => listKeys(context, manager));
   if (mode === "tessera") {
     app.get("/version", (context) => context.text(version));
     app.post("/storeraw", (context) => storeRaw(context, manager));

@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { messageOf } from "../../schema/errors.ts";
 import { log } from "../shared/log.ts";
+import { Admission } from "./admission.ts";
 import { createClientApi, createNodeApi, createPeerApi, version } from "./api.ts";
 import { type Config, readConfig } from "./config.ts";
 import { toBase64 } from "./keys.ts";
@@ -20,12 +21,13 @@ async function serve(config: Config): Promise<void> {
   const others = new Peers(config.PTM_PEERS_FILE, peers, keys, config.PTM_PUSH_LIMIT_MS, metrics);
   const manager = new Manager(keys, store, others, metrics);
   const parts = { manager, metrics, mode, store };
+  const admission = new Admission(others, manager.ownKey);
 
   // The node API starts last, so that the peer and client APIs are already reachable when the node first gets a
   // response.
   const servers = [
     await listen(createPeerApi(parts), config.PTM_PEER_ADDR),
-    await listen(createClientApi(parts), config.PTM_CLIENT_ADDR),
+    await listen(createClientApi(parts, admission), config.PTM_CLIENT_ADDR),
     await listen(createNodeApi(parts), config.PTM_NODE_ADDR),
   ];
   const [peer, client, node] = servers.map(addressOf);
@@ -47,6 +49,7 @@ async function serve(config: Config): Promise<void> {
       process.exit(0);
     });
   }
+  await admission.watch();
 }
 
 try {

@@ -27,8 +27,8 @@ export class Manager {
     return toBase64(this.#keyPair.publicKey);
   }
 
-  get memberKeys(): readonly string[] {
-    return this.#peers.keys;
+  async memberKeys(): Promise<string[]> {
+    return (await this.#peers.reload()).map(({ publicKey }) => publicKey);
   }
 
   /**

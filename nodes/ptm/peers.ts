@@ -59,9 +59,10 @@ export class Peers {
     this.#metrics = metrics;
   }
 
-  /** The public keys of all members, including this one. */
-  get keys(): string[] {
-    return this.#known.map(({ publicKey }) => publicKey);
+  /** Returns all members that the peers file lists now, including this one. */
+  async reload(): Promise<readonly Peer[]> {
+    this.#known = await readPeers(this.#file);
+    return this.#known;
   }
 
   /**
@@ -75,10 +76,10 @@ export class Peers {
     if (known !== undefined) {
       return known;
     }
-    this.#known = await readPeers(this.#file); // New members may have joined.
+    const keys = (await this.reload()).map((peer) => peer.publicKey); // New members may have joined.
     const joined = find();
     if (joined === undefined) {
-      throw new HttpError(status, `no member has the public key ${publicKey}; known keys: ${this.keys.join(", ")}`);
+      throw new HttpError(status, `no member has the public key ${publicKey}; known keys: ${keys.join(", ")}`);
     }
     return joined;
   }

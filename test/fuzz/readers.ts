@@ -221,7 +221,11 @@ export const readers = {
     const known = [{ ordinal: 0, url: "http://127.0.0.1:9", publicKey: key }];
     const manager = new Manager(keys, store, new Peers(peersFile, known, keys, 1, metrics), metrics);
     const parts = { manager, metrics, mode: "tessera", store } as const;
-    const apis = { peer: createPeerApi(parts), client: createClientApi(parts), node: createNodeApi(parts) };
+    const apis = {
+      peer: createPeerApi(parts),
+      client: createClientApi(parts, { obstacle: undefined }),
+      node: createNodeApi(parts),
+    };
     const payload = Buffer.from("secret").toString("base64");
     const envelope = JSON.stringify({ from: key, to: key, nonce: payload, box: payload });
     return requests(

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import type { NodeRpc } from "../../presets/evm/rpc.ts";
 import type { TransactionRoute } from "../../presets/evm/sender.ts";
 import { signPrivateTransaction } from "../../presets/evm/transaction.ts";
@@ -36,9 +37,10 @@ export interface PrivateNode {
  * immediately.
  *
  * @param partner The node with which this node shares its private transactions.
+ * @param discoveryMs The time that the two managers get to learn each other's keys.
  * @throws Error if the network has no private transaction managers, or this node's manager does not respond.
  */
-export async function openPrivateNode(node: NodeRpc, partner: Endpoint): Promise<PrivateNode> {
+export async function openPrivateNode(node: NodeRpc, partner: Endpoint, discoveryMs = 60_000): Promise<PrivateNode> {
   const url = node.endpoint.attributes?.ptmUrl;
   const party = partner.attributes?.ptm;
   if (url === undefined || party === undefined) {
@@ -46,6 +48,7 @@ export async function openPrivateNode(node: NodeRpc, partner: Endpoint): Promise
       `${node.endpoint.pod} and ${partner.pod} have no private-transaction managers that drivers can reach; give the network privacy: tessera`,
     );
   }
+  await Promise.all([waitForKey(node.endpoint, partner, discoveryMs), waitForKey(partner, node.endpoint, discoveryMs)]);
   const manager = new MemberClient(node.endpoint, { url });
   const close = () => manager.close();
   const version = await manager.attempt({ method: "GET", path: "/version" }, setUpLimitMs);
@@ -89,3 +92,29 @@ export async function openPrivateNode(node: NodeRpc, partner: Endpoint): Promise
 }
 
 const setUpLimitMs = 5_000;
+
+/**
+ * Waits while a member's manager lists the keys that it knows, and a party's key is not among them. Tessera is ready
+ * before it has exchanged keys with its peers. Any other response ends the wait, and the first payload then shows the problem.
+ */
+async function waitForKey(member: Endpoint, party: Endpoint, limitMs: number): Promise<void> {
+  const url = member.attributes?.ptmUrl;
+  const key = party.attributes?.ptm;
+  if (url === undefined || key === undefined) return;
+  const manager = new MemberClient(member, { url });
+  const endMs = performance.now() + limitMs;
+  try {
+    do {
+      const attempt = await manager.attempt({ method: "GET", path: "/partyinfo/keys" }, setUpLimitMs);
+      if (attempt.kind === "failure" || attempt.status !== 200) return;
+      const { keys } = JSON.parse(attempt.body) as { keys: { key: string }[] };
+      if (keys.some((known) => known.key === key)) return;
+      await sleep(500);
+    } while (performance.now() < endMs);
+  } finally {
+    await manager.close();
+  }
+  throw new Error(
+    `the private-transaction manager of ${member.pod} has not learned the key of ${party.pod} within ${limitMs / 1_000} s; read the logs of the container ptm in both pods`,
+  );
+}

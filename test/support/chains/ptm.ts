@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
+import { mkdir, mkdtemp, rename, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { createInterface } from "node:readline";
@@ -43,13 +43,18 @@ export class PtmNetwork {
     return network;
   }
 
-  async writePeers(count: number): Promise<void> {
+  /** @param file Another file than the shared one simulates a pod whose ConfigMap the kubelet refreshes at its own time. */
+  async writePeers(count: number, file = "peers.json"): Promise<string> {
     const peers = this.peerPorts.slice(0, count).map((port, ordinal) => ({
       ordinal,
       url: `http://127.0.0.1:${port}`,
       publicKey: memberPublicKey(groupKey, "ptm", ordinal),
     }));
-    await writeFile(join(this.folder, "peers.json"), JSON.stringify({ peers }));
+    // The kubelet replaces the file atomically too, so a manager never reads a part of it.
+    const path = join(this.folder, file);
+    await writeFile(`${path}.new`, JSON.stringify({ peers }));
+    await rename(`${path}.new`, path);
+    return path;
   }
 
   member(ordinal: number): PtmProcess {

@@ -142,7 +142,7 @@ test("the client port allows sending payloads but not retrieving them, and serve
   const hash = await sent.text();
   expect((await receive(network.member(1), hash)).body.toString()).toBe("payload");
   expect((await fetchClient("/receiveraw", { headers: { "c11n-key": hash } })).status).toBe(404);
-  expect((await fetchClient("/readyz")).status).toBe(200);
+  await expect.poll(async () => (await fetchClient("/readyz")).status, { timeout: 10_000 }).toBe(200);
   const metrics = await (await fetchClient("/metrics")).text();
   expect(metrics).toContain('orrery_ptm_push_total{outcome="stored"} 1');
   expect(metrics).toContain("orrery_ptm_payloads 1");
@@ -179,6 +179,26 @@ test("discovers a member that joins later, and waits for a member that is not ru
   const sent = await waiting;
   expect(sent.status, sent.problem).toBe(200);
   expect((await receive(second, sent.body.toString())).body.toString()).toBe("payload");
+});
+
+test("a new member is ready only when every running member has it in its own copy of the peers file", async () => {
+  network = await PtmNetwork.create(3, "constellation", false);
+  const [first, , added] = network.members;
+  if (first === undefined || added === undefined) throw new Error("expected three members");
+  // The second member stays down, and must not keep the others from becoming ready.
+  await first.start({ PTM_PEERS_FILE: await network.writePeers(2, "stale.json") });
+  await added.start();
+  const readiness = async ({ clientUrl }: PtmProcess) => {
+    const response = await fetch(`${clientUrl}/readyz`);
+    return `${response.status} ${await response.text()}`;
+  };
+  await expect.poll(() => readiness(added), { timeout: 10_000 }).toMatch(/^503 .*do not list this one yet: 0\b/);
+  await expect.poll(() => readiness(first), { timeout: 10_000 }).toMatch(/^200/);
+
+  await network.writePeers(3, "stale.json");
+  await expect.poll(() => readiness(added), { timeout: 10_000 }).toMatch(/^200/);
+  expect((await send(first, Buffer.from("payload"), 2)).status).toBe(200);
+  expect((await send(added, Buffer.from("payload"), 0)).status).toBe(200);
 });
 
 test("acknowledged payloads survive SIGKILL of all members, and SIGTERM exits with code 0", async () => {
