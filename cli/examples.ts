@@ -71,17 +71,28 @@ function exampleWithSchemaPath(file: string): string {
   return `# yaml-language-server: $schema=${schema.startsWith(".") ? schema : `./${schema}`}\n${text}`;
 }
 
+/** What the Pulumi template needs to know about an experiment. */
+export interface ProgramSubject {
+  /** The paths from the working directory: one experiment file, or Keramik's files. */
+  readonly files: readonly string[];
+  readonly name: string | undefined;
+  /** The arguments of `Network` that the experiment's system does not support. */
+  readonly unsupported?: readonly string[];
+}
+
 /**
- * Returns the program and the stack files of the Pulumi template, for an experiment in the working directory. The project and the
- * network get the `name` in the experiment's text, so that two projects share neither stacks nor a namespace.
+ * Returns the program and the stack files of the Pulumi template. The project and the network get the experiment's
+ * name, so that two projects share neither stacks nor a namespace.
  */
-export function pulumiProject(experiment: string, text: string): Map<string, string> {
-  const [, own = "testnet"] = /^name: *["']?([a-z][a-z0-9-]*)/m.exec(text) ?? [];
+export function pulumiProject({ files, name: own = "testnet", unsupported = [] }: ProgramSubject): Map<string, string> {
   const names = readdirSync(examplePath("pulumi")).filter((name) => name.startsWith("Pulumi."));
+  const quoted = files.map((file) => JSON.stringify(file)).join(", ");
+  const argument = files.length === 1 ? quoted : `[${quoted}]`;
   const adapt = (name: string) =>
     readExample(`pulumi/${name}`)
+      .replaceAll(/^ +(\w+): config\.get.*\n/gm, (line, setting) => (unsupported.includes(setting) ? "" : line))
       .replaceAll("testnet", own)
-      .replaceAll(/\b[a-z]+\.yaml\b/g, () => experiment)
+      .replaceAll(/("?)\b[a-z]+\.yaml\b\1/g, (_, quote) => (quote === "" ? files.join(" ") : argument))
       .replace(/^template:.*/ms, "");
   return new Map([...names, "index.mts"].map((name) => [resolve(name), adapt(name)]));
 }

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { toProblem } from "./advice/format-fix.ts";
-import { parseOptions, parsePath, pathText, zodErrorToProblems } from "./advice/zod-issues.ts";
+import { parseOptions, pathText, zodErrorToProblems } from "./advice/zod-issues.ts";
 import { fileInputError, InputError, type Problem } from "./errors.ts";
 import { type Experiment, schemaFor, type WrittenExperiment } from "./experiment.ts";
 import { crossFieldProblems, experimentWarnings } from "./experiment-problems.ts";
@@ -10,13 +10,14 @@ import { checkNestingDepth, parseYaml } from "./files/parse-yaml.ts";
 import { withoutOutputs } from "./files/pending-values.ts";
 import { preserveScalarSource } from "./files/preserve-scalars.ts";
 import { type Locate, withSourceLocation } from "./files/source-positions.ts";
-import { withoutExtensionKeys, type YamlDocument } from "./files/yaml-documents.ts";
+import { withoutExtensionKeys } from "./files/yaml-documents.ts";
 import { writtenJsonSchema } from "./json-schema.ts";
 import type { AssumedFields } from "./keramik/convert.ts";
 import { missingNetwork } from "./keramik/missing-network.ts";
 import { readKeramik } from "./keramik/read.ts";
 import { isKeramik, resourcesIn } from "./keramik/resources.ts";
 import { promqlExpressionsOf, readsCollector } from "./observe/observe.ts";
+import { applyOverrides, type Changes } from "./overrides.ts";
 import { initialDataWarnings } from "./saved/problems.ts";
 import { builtInSystems, type SystemName, systemNames } from "./systems/index.ts";
 
@@ -25,7 +26,7 @@ export interface LoadedExperiment {
   readonly experiment: Experiment;
   /**
    * The text of the file, merged with the file that it extends and with overrides applied. For a TypeScript experiment,
-   * this is YAML generated from the object.
+   * and for Keramik resources with overrides of experiment fields, this is generated YAML.
    */
   readonly source: string;
   readonly warnings: readonly Problem[];
@@ -39,8 +40,7 @@ export interface LoadedExperiment {
   readonly slot?: { readonly number: number; readonly of: string };
 }
 
-/** Field overrides. Each key is a path, such as `network.peers`, and each value is YAML. */
-export type Changes = Readonly<Record<string, string>>;
+export type { Changes };
 
 /**
  * Reads an experiment from YAML, or from a TypeScript module that exports `experiment`. Keramik's resources may be in
@@ -141,8 +141,8 @@ function readExperiment(sources: readonly Source[], changes: Changes, options: P
   const unchanged = sources.length === 1 && Object.keys(changes).length === 0 ? sources[0]?.text : undefined;
   const resources = resourcesIn(documents);
   if (resources.some(isKeramik)) {
-    const { written, assumed, source, files, warnings, translateProblem } = readKeramik(resources, changes);
-    const resolved = resolveExperiment(written, () => files[0], { ...options, translateProblem });
+    const { written, assumed, source, files, warnings, locate, ...translation } = readKeramik(resources, changes);
+    const resolved = resolveExperiment(written, locate, { ...options, ...translation });
     return {
       ...resolved,
       assumed,
@@ -161,7 +161,7 @@ function readExperiment(sources: readonly Source[], changes: Changes, options: P
     const fix = `Run it with \`orrery study ${document?.file}\`.`;
     throw fileInputError(document?.locate([]) ?? "", "this is a study, not an experiment.", fix);
   }
-  for (const [path, text] of Object.entries(changes)) if (document !== undefined) changeField(document, path, text);
+  if (document !== undefined) applyOverrides(document, changes);
   if (document?.valueAt(["extends"]) !== undefined) {
     const fix = "Write it in a file, and load that file.";
     throw new InputError([
@@ -174,19 +174,6 @@ function readExperiment(sources: readonly Source[], changes: Changes, options: P
   const source = document?.includes === true ? undefined : unchanged;
   const warnings = [...sources.flatMap((one) => one.warnings ?? []), ...resolved.warnings];
   return { ...resolved, warnings, source: source ?? String(document), files: sources.map(({ file }) => file), changes };
-}
-
-function changeField(document: YamlDocument, path: string, text: string): void {
-  const segments = parsePath(path);
-  const valuesNow = () =>
-    [document.valueAt(segments), withoutExtensionKeys(document.value)].map((value) => JSON.stringify(value));
-  const [value, fields] = valuesNow();
-  document.set(segments, text);
-  const [newValue, newFields] = valuesNow();
-  if (newValue !== value && newFields === fields) {
-    const fix = "Name a field, such as network.replicas.";
-    throw new InputError([{ at: "--set", path, rule: "nothing in the file refers to it.", fix }]);
-  }
 }
 
 interface ResolveOptions extends ParseOptions {

@@ -71,7 +71,8 @@ function schemaTypeOf(text: string, numberType = "integer"): object {
   if (wrapped !== undefined) return schemaTypeOf(wrapped, numberType);
   // Single numbers are counts, but the values of a map are metrics.
   if (values !== undefined) return { type: "object", additionalProperties: schemaTypeOf(values, "number") };
-  if (text.endsWith("[]")) return { type: "array", items: schemaTypeOf(text.slice(0, -2)) };
+  // A union, such as one path or a list of paths, stays untyped, because not every language can express it.
+  if (text.endsWith("[]") && !text.includes(" | ")) return { type: "array", items: schemaTypeOf(text.slice(0, -2)) };
   if (/^(string$|DriftPolicy$|")/.test(text)) return { type: "string" };
   if (text === "number" || text === "boolean") return { type: text === "number" ? numberType : text };
   return { $ref: text === "Network" ? "#/resources/orrery:index:Network" : "pulumi.json#/Any" };

@@ -421,7 +421,7 @@ export const suites = {
   },
   "quorum-variants": {
     level: "all",
-    include: e2e("quorum-kinds", "quorum-twins", "racecourse"),
+    include: e2e("quorum-growth", "quorum-kinds", "quorum-twins", "racecourse"),
     setup: ["cluster", "browser"],
     covers: [...system("quorum"), "nodes/quorum", "nodes/ptm", "nodes/racecourse", "examples/quorum{,-twins}.yaml"],
   },

@@ -7,6 +7,10 @@ import { allowGit, lacksGitSetting } from "../../ci/git-dependency.ts";
 import { getsReportCard, runnerProblems, workflowFiles } from "../../ci/workflow-files.ts";
 import { packageFolder } from "../../engine/network/pulumi/project.ts";
 import { fileInputError, InputError } from "../../schema/errors.ts";
+import { documentsIn, readSource } from "../../schema/files/experiment-sources.ts";
+import { isKeramik, resourcesIn } from "../../schema/keramik/resources.ts";
+import { loadExperiment } from "../../schema/load.ts";
+import { unsupportedMemberFields } from "../../schema/overrides.ts";
 import { isStudy } from "../../schema/study/study.ts";
 import { starterSystem } from "../../schema/systems/index.ts";
 import { isInstalled, sourceRoot } from "../../toolchain/source-root.ts";
@@ -16,6 +20,7 @@ import {
   exampleGroups,
   exampleNames,
   examplePath,
+  type ProgramSubject,
   pulumiDependencies,
   pulumiProject,
 } from "../examples.ts";
@@ -44,6 +49,7 @@ function examplesHelp(): string {
 /** `orrery new [system]`: creates an example experiment or study, and the project files that it needs. */
 export const command = new Command()
   .argument("[system]", "one of the examples below; with --workflow or --pulumi, also an existing file", starterSystem)
+  .argument("[simulation]", "with --pulumi and Keramik's Network file, the file of its Simulation")
   .option(
     "--workflow",
     "add GitHub workflows that run a chain's report card and the experiment, and preview pull requests",
@@ -54,9 +60,12 @@ export const command = new Command()
   )
   .option("--json", "print the file names as JSON")
   .addHelpText("after", examplesHelp)
-  .action(async (system: string, options: NewOptions, { args }: Command) => {
+  .action(async (system: string, simulation: string | undefined, options: NewOptions, { args }: Command) => {
     const { console } = openSession(options);
-    const existing = options.workflow || options.pulumi ? [system, `${system}.yaml`].find(isExperimentFile) : undefined;
+    const keramik = await keramikSubject(system, simulation, options);
+    const usesExisting = options.workflow || options.pulumi;
+    const existing =
+      keramik?.files[0] ?? (usesExisting ? [system, `${system}.yaml`].find(isExperimentFile) : undefined);
     if (existing === undefined && !exampleNames.includes(system)) {
       const fix = `Write one of ${exampleNames.join(", ")}.`;
       throw fileInputError("system", `there is no system or example ${JSON.stringify(system)}.`, fix);
@@ -76,8 +85,8 @@ export const command = new Command()
       for (const [file, text] of await workflowFiles(project, tested, chains)) files.set(file, text);
     }
     if (options.pulumi === true) {
-      const described = files.get(resolve(experiment)) ?? (await readFile(experiment, "utf8"));
-      for (const [file, text] of pulumiProject(experiment, described)) files.set(file, text);
+      const subject = keramik ?? (await experimentSubject(experiment, files.get(resolve(experiment))));
+      for (const [file, text] of pulumiProject(subject)) files.set(file, text);
     }
     requireFilesAbsent([...files.keys()]);
     const manifest = join(project, "package.json");
@@ -108,10 +117,42 @@ export const command = new Command()
     console.result(`written: ${written.join(", ")}\n${next}`, written);
   });
 
+const isFile = (file: string): boolean => statSync(file, { throwIfNoEntry: false })?.isFile() === true;
+
 const isExperimentFile = (file: string): boolean =>
-  /\.ya?ml$/.test(file) &&
-  statSync(file, { throwIfNoEntry: false })?.isFile() === true &&
-  /^\W*schema\W+orrery\//m.test(readFileSync(file, "utf8"));
+  /\.ya?ml$/.test(file) && isFile(file) && /^\W*schema\W+orrery\//m.test(readFileSync(file, "utf8"));
+
+/**
+ * Reads the arguments as Keramik's files, or returns undefined if they are something else.
+ *
+ * @throws InputError if the files are invalid, or cannot be used with the options
+ */
+async function keramikSubject(
+  first: string,
+  second: string | undefined,
+  { pulumi, workflow }: NewOptions,
+): Promise<ProgramSubject | undefined> {
+  const isCandidate = !exampleNames.includes(first) && isFile(first) && !isExperimentFile(first);
+  const isNetwork = isCandidate && resourcesIn(documentsIn(await readSource(first))).some(isKeramik);
+  if (!isNetwork && second === undefined) return undefined;
+  const fix = "Write a command such as `orrery new small.yaml basic.yaml --pulumi`.";
+  if (!isNetwork) throw fileInputError(first, "it is not a file of Keramik, so no second file can follow it.", fix);
+  if (!pulumi || workflow)
+    throw fileInputError(first, "Keramik's files need --pulumi, and do not support --workflow.", fix);
+  const { files, experiment } = await loadExperiment([first, second ?? []].flat());
+  return { files, name: experiment.name };
+}
+
+/**
+ * The experiment is not validated, because the program may supply fields that it lacks, such as the image.
+ *
+ * @param example The text of the file, if it is an example that has not been written yet
+ */
+async function experimentSubject(file: string, example: string | undefined): Promise<ProgramSubject> {
+  const [, name] = /^name: *["']?([a-z][a-z0-9-]*)/m.exec(example ?? (await readFile(file, "utf8"))) ?? [];
+  const [document] = documentsIn(await readSource(example === undefined ? file : examplePath(file)));
+  return { files: [file], name, unsupported: unsupportedMemberFields(document?.valueAt(["network", "system"])) };
+}
 
 /** Returns the commands that use a file, after `install` if the project is new. */
 function nextSteps(file: string, install: string): string {

@@ -14,17 +14,17 @@ import { overridesOf } from "../overrides.ts";
 
 /** The arguments of a `Network`. Each one after `name` overrides a field of the experiment. */
 export interface NetworkInputs {
-  /** The path of the experiment file. */
-  readonly file?: string;
+  /** The path of the experiment file, or the paths of Keramik's Network and Simulation files. */
+  readonly file?: string | readonly string[];
   /** The experiment as an object, instead of `file`. */
   readonly experiment?: WrittenExperiment | Experiment;
   /** The name in `orrery` commands and in the namespace `orrery-<name>`. @default the name of the resource */
   readonly name?: string;
-  /** The number of members. */
+  /** The number of members, in every system. Twins come in addition, and fleets keep their proportions. */
   readonly replicas?: number | undefined;
-  /** The image of the members: a reference, or instructions to build it. */
+  /** The image of the members: a reference or, for `system: custom`, instructions to build it. */
   readonly image?: pulumi.Input<string | object | undefined>;
-  /** Further variables of the members. A secret value reaches them through a Kubernetes Secret. */
+  /** Further variables of custom and Ceramic members. A secret value reaches custom members through a Kubernetes Secret. */
   readonly env?: Readonly<Record<string, pulumi.Input<string>>>;
   /** Any other fields, by their path, such as `network.volume.storage`. */
   readonly set?: Readonly<Record<string, pulumi.Input<unknown>>>;
@@ -49,7 +49,9 @@ export type Fields = Readonly<Record<string, unknown>>;
 export type NetworkLoader = (fields?: Fields, options?: ParseOptions) => LoadedExperiment;
 
 export async function loaderOf(name: string, args: NetworkInputs, inputs: InputResolver): Promise<NetworkLoader> {
-  const { file, experiment, env = {} } = args;
+  const { experiment, env = {} } = args;
+  const files = [args.file ?? []].flat();
+  const [file] = files;
   if ((file === undefined) === (experiment === undefined))
     throw fileInputError(name, "a Network needs either `file` or `experiment`.", 'Write `file: "chain.yaml"`.');
   const config = findConfigFile(dirname(resolve(file ?? "experiment")));
@@ -57,7 +59,7 @@ export async function loaderOf(name: string, args: NetworkInputs, inputs: InputR
   const load =
     file === undefined
       ? objectLoader(await inputs.resolve(writtenFormOf(experiment ?? {})))
-      : await experimentLoader(file);
+      : await experimentLoader(files);
   const own = await inputs.resolve({
     name: args.name ?? name,
     "network.replicas": args.replicas,

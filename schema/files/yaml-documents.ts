@@ -153,6 +153,13 @@ export class YamlDocument {
       ? "--set"
       : this.#locate(path);
 
+  /** Returns true if a field was overridden, or a field that contains it or that it contains. */
+  isChangedAround(path: Path): boolean {
+    return this.#changed.some((changed) =>
+      changed.slice(0, path.length).every((segment, depth) => segment === path[depth]),
+    );
+  }
+
   /**
    * Sets a field to the value of a YAML string.
    *

@@ -46,14 +46,16 @@ const limits = {
  *
  * The experiment takes the Network's name, so that several Simulations can run on one deployed network. `users` is a
  * count per peer if the Simulation uses `runTime`, and a total for all peers if it uses the legacy `run_time`.
+ *
+ * @param peers The number of peers that receive load, if an override of the experiment will change it
  */
 export function convertKeramik(
   network: KeramikNetwork,
   simulation: KeramikSimulation | undefined,
+  peers = network.spec.replicas,
 ): ConvertedExperiment {
-  const { replicas } = network.spec;
   const defaultIpfs = chooseDefaultIpfs(network.spec, simulation);
-  const load = simulation === undefined ? defaultLoad() : loadOf(simulation, replicas);
+  const load = simulation === undefined ? defaultLoad() : loadOf(simulation, peers);
   const observe = { ...load.observe, ...observeSettingsOf(network.spec) };
   return {
     written: {
@@ -210,7 +212,7 @@ function loadOf({ spec }: KeramikSimulation, peers: number): Load {
         operations: scenario.operations,
         arrival:
           throttleRequests === undefined
-            ? { users: Math.floor(users) * workers }
+            ? { users: Math.max(workers, Math.round(users * workers)) }
             : { rate: `${throttleRequests * workers}/s` },
         phases: { warmup, measure: `${spec.runTime ?? spec.run_time}m`, cooldown: "5s" },
         workers,

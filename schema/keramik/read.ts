@@ -1,12 +1,14 @@
-import type { z } from "zod";
+import { stringify } from "yaml";
+import { z } from "zod";
 import { type Path, parseOptions, parsePath, pathText, zodErrorToProblems } from "../advice/zod-issues.ts";
 import { fileInputError, formatNameList, InputError, type Problem } from "../errors.ts";
 import { type Locate, withSourceLocation } from "../files/source-positions.ts";
-import { joinDocuments } from "../files/yaml-documents.ts";
+import { joinDocuments, readDocuments, YamlDocument } from "../files/yaml-documents.ts";
 import { writtenJsonSchema } from "../json-schema.ts";
+import { applyOverrides, type Changes } from "../overrides.ts";
 import { type AssumedFields, convertKeramik, type KeramikProblem } from "./convert.ts";
 import type { KeramikNetwork } from "./network.ts";
-import { applyKeramikOverrides, type SelectedResources } from "./overrides.ts";
+import { applyKeramikOverrides, isExperimentField, type SelectedResources } from "./overrides.ts";
 import {
   type KeramikKind,
   keramikSchemas,
@@ -20,8 +22,11 @@ import {
 export interface KeramikExperiment {
   readonly written: Readonly<Record<string, unknown>>;
   readonly assumed: AssumedFields;
-  /** The original resources, as YAML. */
+  /** The original resources as YAML, or the converted experiment if an override applies to that. */
   readonly source: string;
+  readonly locate: Locate;
+  /** Returns `written` with numbers and booleans as their source text. */
+  readonly texts?: () => unknown;
   /** The files that contain the resources, starting with the Network's file. */
   readonly files: readonly string[];
   readonly warnings: readonly Problem[];
@@ -40,17 +45,43 @@ interface ValidatedResource<Value> {
 /**
  * Reads a Network and at most one Simulation. A Simulation in a separate file replaces the one in the Network's file.
  *
- * @param changes Field overrides, by path
+ * @param changes Overrides of Keramik's fields, which apply before the conversion, and of the experiment's, which apply after it
  * @throws InputError with every problem found, each with file and line.
  */
-export function readKeramik(
-  resources: readonly Resource[],
-  changes: Readonly<Record<string, string>> = {},
-): KeramikExperiment {
+export function readKeramik(resources: readonly Resource[], changes: Changes = {}): KeramikExperiment {
+  const { before = [], after } = Object.groupBy(Object.entries(changes), ([path]) =>
+    isExperimentField(path) ? "after" : "before",
+  );
+  // Keramik has one worker for each peer, so the load follows the number of peers. An invalid number is reported later.
+  const peers = z.coerce.number().int().min(1).safeParse(changes["network.replicas"]).data;
+  const converted = convertResources(resources, Object.fromEntries(before), peers);
+  return after === undefined ? converted : withOverrides(converted, Object.fromEntries(after));
+}
+
+/** Keramik's resources cannot express these overrides, so the source of the result is an experiment file. */
+function withOverrides(converted: KeramikExperiment, changes: Changes): KeramikExperiment {
+  const [file = ""] = converted.files;
+  const [generated] = readDocuments(stringify(converted.written, { aliasDuplicateObjects: false }), file);
+  if (generated === undefined) throw new Error(`${file}: the converted experiment is empty`);
+  const document = new YamlDocument(file, generated.tree, converted.locate);
+  applyOverrides(document, changes);
+  const isOverridden = (path: string) => document.isChangedAround(parsePath(path));
+  return {
+    ...converted,
+    written: Object(document.value),
+    texts: () => document.texts,
+    locate: document.locate,
+    source: String(document),
+    assumed: Object.fromEntries(Object.entries(converted.assumed).filter(([, path]) => !isOverridden(path))),
+    translateProblem: (problem) => (isOverridden(problem.path) ? problem : converted.translateProblem(problem)),
+  };
+}
+
+function convertResources(resources: readonly Resource[], changes: Changes, peers?: number): KeramikExperiment {
   const chosen = selectResources(resources);
   applyKeramikOverrides(chosen, changes);
   const { network, simulation } = validateResources(chosen);
-  const converted = convertKeramik(network.value, simulation?.value);
+  const converted = convertKeramik(network.value, simulation?.value, peers);
   const withLocation = ({ document, ...problem }: KeramikProblem): Problem =>
     withSourceLocation(problem, ((document === "network" ? undefined : simulation) ?? network).locate);
   if (converted.problems.length > 0) {
@@ -61,6 +92,7 @@ export function readKeramik(
     written: converted.written,
     assumed: converted.assumed,
     source: joinDocuments(used.map(resourceToYaml)),
+    locate: () => chosen.Network.document.file,
     files: [...new Set(used.map(({ document }) => document.file))],
     warnings: [
       ...converted.warnings.map(withLocation),

@@ -13,8 +13,14 @@ const storageClassSchema = z.string().min(1).optional().meta({
   description: "Storage class of the volume; overrides that of the cluster target.",
 });
 
+const variableValue = z
+  .union(plainText.in.options, {
+    error: "a variable of a Ceramic peer is plain text, and cannot be a secret; write a text, or use pulumi.unsecret()",
+  })
+  .transform(String);
+
 const environmentSchema = z
-  .record(z.string().regex(/^[A-Za-z_][A-Za-z0-9_]*$/, { error: "not a valid variable name" }), plainText)
+  .record(z.string().regex(/^[A-Za-z_][A-Za-z0-9_]*$/, { error: "not a valid variable name" }), variableValue)
   .default({});
 
 const resourcesSchema = z

@@ -50,6 +50,7 @@ export const ceramic = defineSystem({
     afterMs: anchors === undefined ? 0 : anchors.wait * 1000 + anchorCheckMs,
   }),
   members: ({ replicas }) => replicas,
+  memberFields: { image: inEveryGroup("image"), env: inEveryGroup("env") },
   holders: ({ replicas }) => ({ peer: replicas }),
   cpuLimit: cpuLimitOf,
   images: imagesOf,
@@ -90,4 +91,12 @@ function imagesOf(network: CeramicSection, pulls: boolean): string[] {
     ...(deploysAnchorService(network) ? [...anchors, "ganache"] : []),
   ];
   return [...new Set(names)];
+}
+
+/** Redirects an override to the js-ceramic of all groups. A section without `groups` has one group. */
+function inEveryGroup(field: string) {
+  return (value: string, { groups }: Readonly<Record<string, unknown>>) =>
+    Object.fromEntries(
+      (Array.isArray(groups) ? groups : [{}]).map((_, index) => [`network.groups[${index}].${field}`, value]),
+    );
 }

@@ -107,6 +107,7 @@ export const mesh = defineSystem({
   /** All peers receive the write plan before the load, and report their measurements afterward. */
   timeAroundLoad: () => ({ beforeMs: 60_000, afterMs: 60_000 }),
   members: ({ peers }) => peers,
+  memberFields: { replicas: (count) => ({ "network.peers": count }) },
   holders: ({ peers }) => ({ peer: peers }),
   cpuLimit: ({ cpu }) => Math.max(1, cpu),
   images: ({ image }) => (image === undefined ? ["mesh"] : []),

@@ -84,6 +84,7 @@ export const quorum = defineSystem({
   series: quorumSeries,
   pages: [racecoursePage],
   members: podCount,
+  memberFields: { replicas: (count) => ({ "network.nodes": count }) },
   holders: holdersOf,
   cpuLimit: ({ cpu }) => cpu * 10,
   images: (section, pulls) => [

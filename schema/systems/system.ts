@@ -117,6 +117,9 @@ export interface NeededSecret {
   readonly isUsable: (data: Readonly<Record<string, string>>) => boolean;
 }
 
+/** The settings of the members that an override names in the same way for every system. */
+export type MemberField = "replicas" | "image" | "env";
+
 /** Everything that shared code needs to know about a system. Each system has one definition, listed in `index.ts`. */
 export interface SystemDefinition<
   Name extends string,
@@ -192,6 +195,14 @@ export interface SystemDefinition<
   readonly parameters: Parameters;
   /** Returns the number of members that serve operations. Fault targets and replication checks use this number. */
   readonly members: (network: z.output<Network>) => number;
+  /**
+   * Redirects the overrides `network.replicas`, `network.image` and `network.env`, which include the arguments of a
+   * `Network`, for a section that has these settings under other paths. Each function receives the value as YAML and the
+   * section before validation, and returns the overrides to apply instead.
+   */
+  readonly memberFields?: Partial<
+    Record<MemberField, (value: string, network: Readonly<Record<string, unknown>>) => Readonly<Record<string, string>>>
+  >;
   /**
    * Returns the maximum number of members that can hold each role at the same time. No member holds an omitted role.
    */

@@ -16,14 +16,12 @@ export function slotName(experiment: string, slot: number): string {
 /** Returns the copy of an experiment that a slot deploys. Its source stays as the user wrote it. */
 export function inSlot(loaded: LoadedExperiment, slot: number): LoadedExperiment {
   if (slot === 1) return loaded;
-  const { experiment, changes, assumed } = loaded;
+  const { experiment, changes } = loaded;
   const name = slotName(experiment.name, slot);
-  // Only Keramik resources have assumed fields.
-  const field = assumed === undefined ? "name" : "metadata.name";
   return {
     ...loaded,
     experiment: { ...experiment, name },
-    changes: { ...changes, [field]: name },
+    changes: { ...changes, name },
     slot: { number: slot, of: experiment.name },
   };
 }

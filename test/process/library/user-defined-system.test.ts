@@ -47,6 +47,14 @@ test("renders an experiment of a user-defined system, and rejects metrics of oth
   expect(result).toMatchObject({ code: 3, stderr: expect.stringMatching(/no metric "bad_anchors".*words/) });
 });
 
+test("the program of `orrery new --pulumi` offers only the settings that the system has", async () => {
+  const { code, stderr } = await orrery("new", "echo.yaml", "--pulumi");
+  expect(code, stderr).toBe(0);
+  const program = await readFile(join(project, "index.mts"), "utf8");
+  expect(program).toContain("replicas: config");
+  expect(program).not.toContain("image");
+});
+
 test("renders an experiment with the project's preset, whose driver is sent along, and checks the preset's fields", async () => {
   const { code, stdout, stderr } = await orrery("render", "kvstore.yaml");
   expect(code, stderr).toBe(0);

@@ -4,8 +4,10 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { parse, stringify } from "yaml";
+import { inSlot } from "../../../../engine/studies/slots/slot-names.ts";
 import { formatProblem, InputError, type Problem } from "../../../../schema/errors.ts";
 import { readDocuments } from "../../../../schema/files/yaml-documents.ts";
+import { isNetworkField } from "../../../../schema/keramik/overrides.ts";
 import { readKeramik as readResources } from "../../../../schema/keramik/read.ts";
 import { isKeramik, resourcesIn } from "../../../../schema/keramik/resources.ts";
 import { type Changes, loadExperiment, parseExperiment } from "../../../../schema/load.ts";
@@ -276,7 +278,58 @@ describe("overriding Keramik fields with --set", () => {
     expect(parseExperiment(source, "experiment.yaml").experiment).toEqual(experiment);
   });
 
+  test("applies the fields of an experiment after the conversion, and its source reproduces the result", async () => {
+    const { experiment, source } = await load({
+      name: "other",
+      "observe.prometheus": "true",
+      "workload.phases.measure": "40s",
+      "network.env.VERSION": "1.10",
+      faults: "[{at: 10s, kind: kill, target: {ordinals: [0]}}]",
+      "spec.users": "4",
+    });
+    expect(experiment).toMatchObject({
+      name: "other",
+      network: { groups: [{ env: { VERSION: "1.10" } }] },
+      observe: { prometheus: true, replication: { deadline: 30_000 } },
+      workload: { arrival: { users: 4 }, phases: { warmup: 10_000, measure: 40_000 } },
+      faults: [{ kind: "kill" }],
+    });
+    expect(parseExperiment(source, "experiment.yaml", { recorded: true }).experiment).toEqual(experiment);
+  });
+
+  test("network.replicas gives every peer a worker, and keeps the total number of users", async () => {
+    const { experiment } = await load({ "network.replicas": "3" });
+    expect(experiment).toMatchObject({ network: { replicas: 3 }, workload: { workers: 3, arrival: { users: 10 } } });
+    expect((await load({ "network.replicas": "5" })).experiment).toEqual(
+      (await load({ "spec.replicas": "5" })).experiment,
+    );
+  });
+
+  test("an overridden field no longer yields to its deployed value", async () => {
+    const { assumed = {} } = await load({ "network.groups[0].storage": "20Gi" });
+    expect(Object.values(assumed)).toContain("network.groups.0.ipfs.storage");
+    expect(Object.values(assumed)).not.toContain("network.groups.0.storage");
+  });
+
+  test("the settings of a slot's stack reproduce its copy, although the Simulation names the original namespace", async () => {
+    const copy = inSlot(await load({ "spec.replicas": "5" }), 2);
+    expect((await loadExperiment(copy.files, copy.changes)).experiment).toEqual(copy.experiment);
+  });
+
+  test("another Simulation keeps the overrides of the network, but not those of the run", () => {
+    const kept = ["spec.replicas", "name", "network.replicas", "observe.prometheus"];
+    expect([...kept, "spec.users", "workload.workers", "faults"].filter(isNetworkField)).toEqual(kept);
+  });
+
+  test("monitoring.namespaced enables Prometheus, Jaeger and Keramik's metrics", async () => {
+    const { experiment } = await load({ "spec.monitoring.namespaced": "true" });
+    expect(experiment.observe).toMatchObject({ prometheus: true, traces: {}, goose: true });
+  });
+
   test.each<[Changes, RegExp]>([
+    [{ "network.replicas": "0" }, /^--set network\.replicas: 0 is out of range/],
+    [{ "workload.phases.measure": "soon" }, /^--set workload\.phases\.measure: /],
+    [{ "network.size.large": "1" }, / network\.size: unknown key/],
     [
       { "nonsense.there": "1" },
       /^--set nonsense\.there: neither a Network nor a Simulation has this field\. There are spec\.replicas/,

@@ -1,7 +1,8 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { splitByWeight } from "../../../../schema/network/split-by-weight.ts";
 import { parseKuboSetting, splitShellWords } from "../../../../schema/systems/ceramic-group.ts";
-import { ceramicGroups, splitByWeight } from "../../../../schema/systems/ceramic-network.ts";
+import { ceramicGroups } from "../../../../schema/systems/ceramic-network.ts";
 import { systems } from "../../../../schema/systems/index.ts";
 
 const { ceramic } = systems;
