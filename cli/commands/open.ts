@@ -183,7 +183,11 @@ async function findService(config: KubeConfig, { name, setting }: PageSource, ex
   }
   const whose =
     experiment === undefined ? "The deployed experiments have" : `Experiment "${experiment}" is not deployed, or has`;
-  throw fileInputError(name, `${whose} no ${name}.`, `Set ${setting} in its file and deploy it with \`orrery up\`.`);
+  throw fileInputError(
+    name,
+    `${whose} no ${name}.`,
+    `Set ${setting} in its experiment file or with --set, and deploy it with \`orrery up\`.`,
+  );
 }
 
 function portOf({ port }: OpenOptions): number {
