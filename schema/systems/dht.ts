@@ -1,11 +1,10 @@
 import { z } from "zod";
 import { collectFindings, orLess, orMore, type ValidationFinding } from "../advice/fixes.ts";
-import { InputError } from "../errors.ts";
 import { commonFaultKinds } from "../faults/faults.ts";
 import { networkLinks } from "../links/profiles.ts";
 import { maxMemberPods } from "../network/member-pods.ts";
-import { splitByWeight } from "../network/split-by-weight.ts";
 import { cpuSchema, durationSchema, sizeSchema } from "../units.ts";
+import { resizeFleets } from "./dht-overrides.ts";
 import { dhtTables } from "./dht-tables.ts";
 import { defineSystem, type Load, nodeSelectorTerms } from "./system.ts";
 
@@ -155,7 +154,13 @@ export const dht = defineSystem({
   /** Allows time for pending measurements to reach the database. */
   timeAroundLoad: () => ({ beforeMs: 30_000, afterMs: 60_000 }),
   members: ({ fleets }) => totalMembers(fleets),
-  memberFields: { replicas: resizeFleets },
+  memberFields: {
+    replicas(total, network) {
+      const { data } = z.array(fleet).safeParse(network.fleets ?? fleets);
+      // The validation of the section reports fleets that are invalid or missing.
+      return data?.length ? { "network.fleets": JSON.stringify(resizeFleets(data, total)) } : {};
+    },
+  },
   holders: ({ fleets }) =>
     Object.fromEntries(clients.map((client) => [client, totalMembers(fleets.filter((one) => one.client === client))])),
   cpuLimit: ({ cpu }) => Math.max(1, cpu),
@@ -174,26 +179,6 @@ export const dht = defineSystem({
 
 const totalMembers = (all: readonly { readonly count: number }[]): number =>
   all.reduce((sum, { count }) => sum + count, 0);
-
-/** Returns the overrides that divide a number of members among the fleets, in proportion to their written sizes. */
-function resizeFleets(total: string, network: Readonly<Record<string, unknown>>): Record<string, string> {
-  const written = z
-    .array(fleet)
-    .min(1)
-    .safeParse(network.fleets ?? fleets).data;
-  if (written === undefined) return {}; // The validation of the section reports what is wrong with the fleets.
-  const counts = splitByWeight(
-    Number(total),
-    written.map(({ count }) => count),
-  );
-  if (!Number.isInteger(Number(total)) || counts.some((count) => count < 1)) {
-    const sizes = written.map(({ count }) => count).join(":");
-    const rule = `${total} members cannot be divided in the proportion ${sizes} so that every fleet has one.`;
-    const fix = "Write a larger whole number, or set the sizes in network.fleets.";
-    throw new InputError([{ at: "--set", path: "network.replicas", rule, fix }]);
-  }
-  return { "network.fleets": JSON.stringify(written.map((one, index) => ({ ...one, count: counts[index] }))) };
-}
 
 interface Section {
   readonly fleets: readonly z.output<typeof fleet>[];

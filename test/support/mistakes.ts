@@ -91,6 +91,11 @@ export const mistakes: readonly Mistake[] = [
   // schema/systems/custom.ts, custom-pods.ts, custom-requests.ts
   ["custom", { "network.image": { packages: ["No Package"] } }],
   ["ceramic", { "network.groups": [{ ipfs: { kind: "rust" } }], "workload.operations": { ipfs_put: 1 } }],
+  [
+    "ceramic",
+    { "network.groups": [{ env: { TOKEN: { secret: "default/a", key: "b" } } }] },
+    { "network.groups": [{ env: { TOKEN: "text" } }] },
+  ],
   ["custom", { "network.image": 7 }],
   ["custom", { "network.image": { go: "example.com/node@latest" } }],
   ["custom", { "network.image": { conda: ["etcd"] } }],

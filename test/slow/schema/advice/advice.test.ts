@@ -91,9 +91,10 @@ describe("applying the suggested fix resolves the problem", () => {
 });
 
 describe("every error message in schema/", () => {
-  /** Errors about file syntax, studies, a project's presets, and deployed or saved networks have separate tests. */
+  /** Errors about file syntax, overrides, studies, a project's presets, and deployed or saved networks have separate tests. */
   const testedElsewhere = [
     "load.ts",
+    "overrides.ts",
     "documents.ts",
     "included-files.ts",
     "yaml-syntax-errors.ts",
