@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { mkdir, rename, rm, stat, symlink } from "node:fs/promises";
+import { mkdir, readdir, rename, rm, stat, symlink, writeFile } from "node:fs/promises";
 import { availableParallelism, homedir } from "node:os";
 import { join } from "node:path";
 import { EnvironmentError } from "../../schema/errors.ts";
@@ -47,8 +47,9 @@ export async function buildWithGo(
 ): Promise<Manifest> {
   await requireCompilers(context, name, spec, tried);
   const onWait = (holder: string) => context.progress.note(`${name}: waiting for the build of ${holder}`);
-  return await withLock(
-    join(context.home.locks, "go-build"),
+  return await withGoCaches(
+    context.home,
+    name,
     async () => {
       const origin = { name, version: spec.version, source: "build", verified: "go.sum" } as const;
       return await createToolFolder(folder, spec, origin, async (bin) => {
@@ -84,7 +85,7 @@ export async function runGoInstall(
     });
     if (result.code !== 0) throw new Error(`Go reports:\n${tail(result, 12)}`);
   };
-  await withLock(join(home.locks, "go-build"), build, { signal }).catch((error: Error) =>
+  await withGoCaches(home, program, build, { signal }).catch((error: Error) =>
     failBuild({ signal }, { output: program }, error),
   );
 }
@@ -104,9 +105,39 @@ export async function requireGo(home: OrreryHome, program: string, cgo = false):
   if (cgo) await require(cCompilerProbe(process.env), "Install a C and C++ compiler (Debian: build-essential).");
 }
 
+/** The folder with one empty file for each build that has started and not succeeded. */
+const unfinishedFolder = (home: OrreryHome): string => join(home.go, "unfinished");
+
+/** After this time, an unfinished build counts as abandoned, so that it does not keep gigabytes forever. */
+const abandonedAfterMs = 7 * 24 * 3_600_000;
+
+/** Runs one build at a time, and keeps Go's caches from being removed until the build has succeeded. */
+async function withGoCaches<Result>(
+  home: OrreryHome,
+  name: string,
+  build: () => Promise<Result>,
+  options: Parameters<typeof withLock>[2],
+): Promise<Result> {
+  const marker = join(unfinishedFolder(home), encodeURIComponent(name).slice(-200));
+  const markedBuild = async () => {
+    await mkdir(unfinishedFolder(home), { recursive: true });
+    await writeFile(marker, "");
+    const result = await build();
+    await rm(marker);
+    return result;
+  };
+  return await withLock(join(home.locks, "go-build"), markedBuild, options);
+}
+
+async function hasUnfinishedBuild(home: OrreryHome): Promise<boolean> {
+  const names = await ifMissing(readdir(unfinishedFolder(home)), []);
+  const markers = await Promise.all(names.map((name) => stat(join(unfinishedFolder(home), name))));
+  return markers.some(({ mtimeMs }) => Date.now() - mtimeMs < abandonedAfterMs);
+}
+
 /**
- * Removes Go's caches below `ORRERY_CACHE`, which are needed only until all tools are built. User-configured caches are
- * kept.
+ * Removes Go's caches below `ORRERY_CACHE`, unless they hold the progress of an interrupted build. User-configured
+ * caches are kept.
  *
  * @returns true if a cache was removed
  */
@@ -115,6 +146,7 @@ export async function pruneBuildCache(
   environment: NodeJS.ProcessEnv = process.env,
 ): Promise<boolean> {
   return await withLock(join(home.locks, "go-build"), async () => {
+    if (await hasUnfinishedBuild(home)) return false;
     let found = false;
     for (const [variable, folder] of [
       ["GOCACHE", "build"],
