@@ -30,8 +30,12 @@ export async function toolCacheFolder(
   source: Manifest["source"],
 ): Promise<string> {
   const keyParts = [name, spec.version, source, context.platform];
-  if (source === "release")
-    keyParts.push(...(spec.release ?? []).map((file) => forPlatform(file.url, context.platform)));
+  if (source === "release") {
+    for (const { url, programs } of spec.release ?? []) {
+      const extracted = typeof programs === "string" ? [] : Object.keys(programs);
+      keyParts.push(forPlatform(url, context.platform), ...extracted.filter((one) => !spec.programs.includes(one)));
+    }
+  }
   if (source === "conda-forge") keyParts.push(...Object.keys(spec.condaForge?.packages ?? {}), ...spec.programs);
   if (source === "build") for (const build of spec.build ?? []) keyParts.push(await buildKey(context.sources, build));
   if (source === "package") {

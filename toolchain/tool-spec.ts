@@ -20,7 +20,10 @@ export interface VersionProbe extends VersionRange {
  */
 export interface ReleaseFile {
   readonly url: string;
-  /** For an archive, the path of each program inside it. For a single executable, the program name. */
+  /**
+   * For an archive, the path of each program inside it, which may include programs that the tool does not require. For
+   * a single executable, the program name.
+   */
   readonly programs: string | Readonly<Record<string, string>>;
   /** The pinned digests. On a platform without one, the file is verified against upstream's published checksums. */
   readonly sha256?: Partial<Record<Platform, string>>;

@@ -5,7 +5,7 @@ import type { GoBuild, ReleaseFile, ToolSpec } from "./tool-spec.ts";
 /**
  * This file defines the version, sources and verification of every tool. The versions of programs in images are in
  * images/table.ts. Go builds are also pinned by go.sum, and distribution packages are verified by the distribution's
- * signed lists. The Pulumi versions are repeated in package.json, and the versions of Go builds in go.mod. A test
+ * signed lists. The Pulumi versions are repeated in package-lock.json, and the versions of Go builds in go.mod. A test
  * checks that they match.
  */
 
@@ -134,7 +134,12 @@ export const tools = {
         "pulumi/pulumi",
         pulumiVersion,
         `pulumi-v${pulumiVersion}-{os}-{x64}.tar.gz`,
-        { pulumi: "pulumi/pulumi", "pulumi-language-nodejs": "pulumi/pulumi-language-nodejs" },
+        {
+          pulumi: "pulumi/pulumi",
+          "pulumi-language-nodejs": "pulumi/pulumi-language-nodejs",
+          // Only users' own programs need this host, so it is not required on PATH or built from source.
+          "pulumi-language-yaml": "pulumi/pulumi-language-yaml",
+        },
         `pulumi-${pulumiVersion}-checksums.txt`,
       ),
     ],

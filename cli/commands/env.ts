@@ -1,7 +1,21 @@
+import { readFile } from "node:fs/promises";
+import { join } from "node:path";
 import { Command } from "commander";
 import { preparePulumi } from "../../engine/run/prepare/target.ts";
+import { ifMissing } from "../../toolchain/files.ts";
+import { isExecutable, searchPath } from "../../toolchain/find-program.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
 import { type CommonOptions, openSession } from "../terminal/session.ts";
+
+const yamlHost = "pulumi-language-yaml";
+
+/** Returns true if the working directory has a program in Pulumi YAML that the given PATH cannot run. */
+async function lacksYamlHost(env: NodeJS.ProcessEnv): Promise<boolean> {
+  const project = await ifMissing(readFile("Pulumi.yaml", "utf8"), "");
+  if (!/^runtime:\s*(\{?\s*name:\s*)?["']?yaml\b/m.test(project)) return false;
+  const found = await Promise.all(searchPath({}, env).map((folder) => isExecutable(join(folder, yamlHost))));
+  return !found.includes(true);
+}
 
 /** `eval "$(orrery env)"`: sets the environment variables that the `pulumi` CLI needs to work on Orrery's stacks. */
 export const command = new Command()
@@ -15,6 +29,12 @@ export const command = new Command()
     const { markIfStopped } = await import("../../local/cluster/index.ts");
     await markIfStopped(OrreryHome.fromEnvironment());
     const { env: all } = await preparePulumi(session);
+    if (await lacksYamlHost(all)) {
+      session.console.warn(
+        `Pulumi.yaml needs ${yamlHost}, which a Pulumi that was built from source does not have. ` +
+          "Install Pulumi (https://www.pulumi.com/docs/install), and put its folder on PATH.",
+      );
+    }
     const env = Object.fromEntries(
       Object.entries(all).filter(([name]) => !(options.tools && name.startsWith("PULUMI_"))),
     );

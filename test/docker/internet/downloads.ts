@@ -59,6 +59,8 @@ async function toolDownloads(home: OrreryHome, progress: Progress): Promise<Down
       content: {
         "pulumi/pulumi": programs.path("pulumi"),
         "pulumi/pulumi-language-nodejs": programs.path("pulumi-language-nodejs"),
+        // The suite extracts this member of the archive, but runs no YAML program.
+        "pulumi/pulumi-language-yaml": programs.path("pulumi-language-nodejs"),
       },
       checksums: `pulumi-${pulumi}-checksums.txt`,
     },

@@ -1,17 +1,16 @@
 import { readFile } from "node:fs/promises";
 import { expect, test } from "vitest";
+import { OrreryHome } from "../../../toolchain/home.ts";
+import { toolCacheFolder } from "../../../toolchain/tool-folder.ts";
+import type { ToolSpec } from "../../../toolchain/tool-spec.ts";
 import { kindNodeImage, tools } from "../../../toolchain/versions.ts";
 
-const manifest: unknown = JSON.parse(await readFile("package.json", "utf8"));
+const lock = JSON.parse(await readFile("package-lock.json", "utf8"));
 const mainGoMod = await readFile("toolchain/go.mod", "utf8");
 
-test("the tool versions match package.json and toolchain/go.mod", () => {
-  expect(manifest).toMatchObject({
-    dependencies: {
-      "@pulumi/pulumi": tools.pulumi.version,
-      "@pulumi/kubernetes": tools["kubernetes-plugin"].version,
-    },
-  });
+test("the tool versions match package-lock.json and toolchain/go.mod", () => {
+  expect(lock.packages["node_modules/@pulumi/pulumi"].version).toBe(tools.pulumi.version);
+  expect(lock.packages["node_modules/@pulumi/kubernetes"].version).toBe(tools["kubernetes-plugin"].version);
   expect(mainGoMod).toContain(`github.com/pulumi/pulumi/pkg/v3 v${tools.pulumi.version}`);
   expect(mainGoMod).toContain(`k8s.io/kubernetes v${tools.kubernetes.version}`);
   expect(mainGoMod).toContain(`github.com/coredns/coredns v${tools.coredns.version}`);
@@ -46,4 +45,15 @@ test.each([
   const shared = [...folderVersions].filter(([module]) => mainVersions.has(module));
   expect(shared.length).toBeGreaterThan(sharedCountThreshold);
   expect(shared).toEqual(shared.map(([module]) => [module, mainVersions.get(module)]));
+});
+
+test("the YAML host comes with Pulumi's release, and only a downloaded copy without it is outdated", async () => {
+  const [archive] = tools.pulumi.release;
+  const { "pulumi-language-yaml": yamlHost, ...programs } = Object(archive.programs);
+  expect(yamlHost).toBe("pulumi/pulumi-language-yaml");
+  const context = { home: new OrreryHome({ root: "/home" }), platform: "linux-x64", sources: process.cwd() } as const;
+  const folders = (spec: ToolSpec) =>
+    Promise.all((["release", "build"] as const).map((source) => toolCacheFolder(context, "pulumi", spec, source)));
+  const [downloaded, built] = await folders({ ...tools.pulumi, release: [{ ...archive, programs }] });
+  expect(await folders(tools.pulumi)).toEqual([expect.not.stringContaining(String(downloaded)), built]);
 });
