@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
-import { credentials, type ServiceError } from "@grpc/grpc-js";
+import { credentials, makeGenericClientConstructor, type ServiceError } from "@grpc/grpc-js";
 import services from "@pulumi/pulumi/proto/provider_grpc_pb.js";
 import messages, { type DiffResponse } from "@pulumi/pulumi/proto/provider_pb.js";
 import structs from "google-protobuf/google/protobuf/struct_pb.js";
@@ -26,6 +26,12 @@ export type ReplacingFields = (before: DeclaredResource, after: DeclaredResource
  */
 const providerSettings = { "kubernetes:config:kubeconfig": "{}", "kubernetes:config:enableConfigMapMutable": "true" };
 
+/** The SDK's own client may come from another copy of grpc-js, which would reject the credentials of this one. */
+const ProviderClient = makeGenericClientConstructor(
+  services.ResourceProviderService as never,
+  "ResourceProvider",
+) as unknown as typeof services.ResourceProviderClient;
+
 /**
  * Starts Pulumi's Kubernetes plugin and passes `use` a function that queries it for fields that force a replacement.
  * Resources of other providers are assumed to update in place, because only their own plugins could decide that.
@@ -44,7 +50,7 @@ export async function withKubernetesPlugin<Result>(
     const [port] = await Promise.race([once(createInterface(child.stdout), "line"), ended]);
     ended.catch(() => undefined); // From here on, a plugin exit surfaces as a failed gRPC call.
     const direct = { "grpc.enable_http_proxy": 0 };
-    const client = new services.ResourceProviderClient(`127.0.0.1:${port}`, credentials.createInsecure(), direct);
+    const client = new ProviderClient(`127.0.0.1:${port}`, credentials.createInsecure(), direct);
     const configure = new messages.ConfigureRequest();
     for (const [key, value] of Object.entries(providerSettings)) configure.getVariablesMap().set(key, value);
     await callPlugin((done) => client.configure(configure, done));

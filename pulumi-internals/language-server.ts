@@ -3,6 +3,7 @@ import { Server, ServerCredentials, type UntypedServiceImplementation } from "@g
 import type { PulumiFn } from "@pulumi/pulumi/automation/index.js";
 import * as automation from "@pulumi/pulumi/automation/server.js";
 import language from "@pulumi/pulumi/proto/language_grpc_pb.js";
+import { requireOneSdk } from "./sdk-copies.ts";
 import { type ErrorHandler, uncaughtErrorEvents, withUncaughtErrors } from "./uncaught-errors.ts";
 
 /** The Automation API class that runs a function as a Pulumi program. It is missing from the type declarations. */
@@ -10,7 +11,7 @@ const { LanguageServer } = automation as unknown as {
   readonly LanguageServer: new (program: PulumiFn) => { run(call: unknown, respond: unknown): Promise<void> };
 };
 
-/** A language server whose program does not fail on the uncaught errors of another stack's program. */
+/** A language server whose program fails only on its own uncaught errors. */
 class IsolatedServer extends LanguageServer {
   override async run(call: unknown, respond: unknown): Promise<void> {
     const emitter: EventEmitter = process;
@@ -31,6 +32,7 @@ class IsolatedServer extends LanguageServer {
 
 /** Serves a function as a Pulumi program. The option `--client` of `pulumi` accepts the address. */
 export async function serveProgram(program: PulumiFn): Promise<{ readonly address: string; close(): void }> {
+  requireOneSdk();
   const server = new Server();
   server.addService(
     language.LanguageRuntimeService,

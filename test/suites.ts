@@ -209,10 +209,17 @@ export const suites = {
     covers: [
       "library",
       "examples/{own-program,own-system,pulumi}",
-      "scripts/prepare.js",
+      "scripts/{prepare,vendor-sdks}.js",
       "package.json",
       "tsconfig.package.json",
     ],
+  },
+  /** The private details of Pulumi's engine and of its Kubernetes plugin that need no cluster. */
+  "pulumi-internals": {
+    level: "ci",
+    onlyIfChanged: true,
+    include: integration("pulumi-internals"),
+    covers: ["pulumi-internals", "toolchain/versions.ts", "node_modules/@pulumi/pulumi"],
   },
   browser: {
     level: "ci",
@@ -254,6 +261,13 @@ export const suites = {
     level: "all",
     include: integration("oldest-node"),
     covers: ["cli/orrery.js", "cli/commands"],
+  },
+  /** The package in projects that already have the newest or the oldest supported SDKs of Pulumi. */
+  "pulumi-versions": {
+    level: "all",
+    include: e2e("pulumi-versions"),
+    setup: ["cluster"],
+    covers: ["pulumi-internals", "package.json", "scripts/vendor-sdks.js"],
   },
   /** Programs from Debian packages: the proof-of-work example and a JVM. */
   packages: {

@@ -4,6 +4,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import { knownValue } from "../../pulumi-internals/outputs.ts";
+import { requireOneSdk } from "../../pulumi-internals/sdk-copies.ts";
 import { AsyncComponent } from "../../stacks/component/async-component.ts";
 import { sourceRoot } from "../../toolchain/source-root.ts";
 import { Network, Run } from "../components.ts";
@@ -19,6 +20,7 @@ pulumi.runtime.registerResourceModule("orrery", "index", {
 
 async function construct(name: string, type: string, inputs: pulumi.Inputs, options: pulumi.ComponentResourceOptions) {
   if (!Object.hasOwn(resources, type)) throw new Error(`the package orrery has no resource ${type}`);
+  requireOneSdk();
   const network = await knownValue(inputs.network);
   const component =
     type === "orrery:index:Run" ? new Run(name, { ...inputs, network }, options) : new Network(name, inputs, options);

@@ -8,6 +8,7 @@ import { namespaceUid } from "../../targets/kube-client.ts";
 import { type CommandOutcome, execute } from "../support/cli.ts";
 import { cluster } from "../support/cluster.ts";
 import { describeExtended } from "../support/extended.ts";
+import { packOrrery, withoutNpmVariables } from "../support/packed-package.ts";
 import { agingChain, expectGatedRelease } from "../support/pulumi-project.ts";
 import { parseRun } from "../support/run-experiment.ts";
 import { expectVerdict, measure } from "../support/verdict.ts";
@@ -50,16 +51,11 @@ describe.skipIf(!cluster.available)("Orrery installed in a user's project", () =
   beforeAll(async () => {
     folder = await mkdtemp(join(tmpdir(), "orrery-package-"));
     for (const project of ["node", "empty", "git", "program", "system"]) await mkdir(join(folder, project));
-    // Unsets the environment variables inherited from the parent npm process, which would make npm use this checkout.
-    const npmVariables = Object.keys(process.env).filter((name) => /^npm_/i.test(name) || name === "INIT_CWD");
-    env = { ...cluster.environment(), ...Object.fromEntries(npmVariables.map((name) => [name, undefined])) };
+    env = withoutNpmVariables(cluster.environment());
     const node = `node-linux-${process.arch}`;
     await install("node", `${node}@22`);
     env.PATH = [join(folder, "node/node_modules", node, "bin"), process.env.PATH].join(delimiter);
-    const { stdout } = await execute("npm", ["pack", "--json", "--pack-destination", folder], { env });
-    // npm 12 prints an object by package name, and older versions print an array.
-    const [packed] = z.array(z.object({ filename: z.string() })).parse(Object.values(JSON.parse(stdout)));
-    archive = join(folder, packed?.filename ?? "");
+    archive = await packOrrery(folder, env);
   });
 
   afterAll(async () => {
