@@ -12,7 +12,8 @@ export function backendLayout(backend: string, project = "orrery") {
   return {
     root,
     checkpoint: (stack: string) => join(root, "stacks", project, `${stack}.json`),
-    history: (stack: string) => join(root, "history", project, stack),
+    /** The folder with one file for each update of a stack. */
+    updates: (stack: string) => join(root, "history", project, stack),
     /** The pattern of a stack's lock files, relative to `root`. */
     lockPattern: (stack: string) => `locks/**/${stack}/*.json`,
     /** The pattern of the current and earlier states of all stacks, relative to `root`. */

@@ -40,7 +40,7 @@ export const readState = (env: Environment, stack: string) =>
 /** Returns the last entries of `pulumi stack history --json`, the latest first. */
 export const readHistory = (env: Environment, stack: string, length: number): Promise<unknown[] | undefined> =>
   ifReadable(async () => {
-    const folder = backendLayout(env.PULUMI_BACKEND_URL ?? "").history(stack);
+    const folder = backendLayout(env.PULUMI_BACKEND_URL ?? "").updates(stack);
     const files = (await readdir(folder)).filter((name) => name.includes("history.json") && !name.endsWith(".attrs"));
     const latest = files.sort().reverse().slice(0, length);
     return await Promise.all(latest.map(async (name) => JSON.parse(await readFile(join(folder, name), "utf8"))));
