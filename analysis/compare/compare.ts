@@ -1,4 +1,4 @@
-import { fileInputError, InputError } from "../../schema/errors.ts";
+import { fileInputError, formatNameList, InputError } from "../../schema/errors.ts";
 import {
   type Comparison,
   type ComparisonOutcome,
@@ -8,12 +8,15 @@ import {
   type RunRecord,
 } from "../../schema/results/comparison.ts";
 import type { Reason } from "../../schema/results/summary.ts";
-import { plural } from "../report/format.ts";
+import { formatCount, plural } from "../report/format.ts";
 import {
   type ComparisonRule,
   comparisonRulesOf,
   displayOnlyReason,
+  hasNoSamples,
+  lackOfOperations,
   matchesPattern,
+  mixedDefinitionReason,
   type Threshold,
 } from "./metric-thresholds.ts";
 import {
@@ -68,18 +71,22 @@ export function compareRuns(
     return invalidComparison(baseline, candidate, [...(options.leftOut ?? []), ...left]);
   }
   const samples = samplesOf(baseline, candidate, options);
-  const { metrics, tests } = compareSamples(samples, settings);
+  const byDefinition = Map.groupBy(samples, ({ metric }) => mixedDefinitionReason(metric, runs));
+  const comparable = byDefinition.get(undefined) ?? [];
+  const { metrics, tests } = compareSamples(comparable, settings);
+  const isIncomplete = samples.some((sample) => sample.onlyShown === undefined && !comparable.includes(sample));
   const failing = failingRuns(candidate);
-  const outcome = failing.length > 0 ? "regression" : outcomeOf(metrics);
+  const outcome = failing.length > 0 ? "regression" : outcomeOf(metrics, isIncomplete);
   return comparisonSchema.parse({
     ...invalidComparison(baseline, candidate, options.leftOut),
     outcome,
     metrics,
     alpha: settings.alpha,
     tests,
-    more_runs: outcome === "inconclusive" ? additionalRunsNeeded(metrics) : null,
+    more_runs: outcome === "inconclusive" && !isIncomplete ? additionalRunsNeeded(metrics) : null,
     warnings: [
       ...failing.flatMap(failingReasons),
+      ...[...byDefinition].flatMap(([why, omitted]) => (why === undefined ? [] : definitionWarning(why, omitted))),
       ...differenceReasons(runs, "conditions", "This difference was allowed, but it may explain the findings."),
       ...differenceReasons(
         runs,
@@ -135,13 +142,24 @@ export const invalidComparison = (
   warnings: [],
 });
 
-/** Returns `regression` if any evaluated metric is worse, and `pass` only if no evaluated metric is unclear. */
-function outcomeOf(metrics: readonly MetricComparison[]): ComparisonOutcome {
+const definitionWarning = (why: string, omitted: readonly MetricSample[]): Reason =>
+  reason(
+    "definition-changed",
+    `Not compared: ${formatNameList(omitted.map(({ metric }) => metric))}. In the version that stored the baseline, ${why}.`,
+    "Set the baseline again, from its run folders or from new runs: npx orrery baseline set <name> <run...>",
+  );
+
+/**
+ * Returns `regression` if any evaluated metric is worse, and `pass` only if no evaluated metric is unclear.
+ *
+ * @param isIncomplete True if a metric that should be evaluated cannot be compared
+ */
+function outcomeOf(metrics: readonly MetricComparison[], isIncomplete: boolean): ComparisonOutcome {
   const judged = metrics.filter(({ finding }) => finding !== "shown");
   if (judged.some(({ finding }) => finding === "worse")) {
     return "regression";
   }
-  return judged.some(({ finding }) => finding === "unclear") ? "inconclusive" : "pass";
+  return isIncomplete || judged.some(({ finding }) => finding === "unclear") ? "inconclusive" : "pass";
 }
 
 /**
@@ -203,14 +221,18 @@ function samplesOf(baseline: ComparisonSide, candidate: ComparisonSide, options:
   const others = Map.groupBy(candidate.runs, groupOf);
   const alike = [...Map.groupBy(baseline.runs, groupOf)].map(([group, own]) => [own, others.get(group) ?? []] as const);
   return measures.flatMap((measure): MetricSample[] => {
-    const missing = runs.filter(({ values }) => values[measure.metric] === undefined).length;
-    if (missing > 0 && isRequested(measure.metric)) {
+    const without = runs.filter(({ values }) => values[measure.metric] === undefined);
+    const missing = without.length;
+    // A pattern may match a member that had nothing to measure, such as a leader that acknowledged every write.
+    const isExcused =
+      !options.metrics?.includes(measure.metric) && without.every((run) => hasNoSamples(measure.metric, run));
+    if (missing > 0 && isRequested(measure.metric) && !isExcused) {
       const rule = `${plural(missing, "run")} of ${runs.length} have no value for this metric.`;
       throw fileInputError(measure.metric, rule, "Leave those runs or this metric out.");
     }
     const first = valuesOf(baseline.runs, measure);
     const second = valuesOf(candidate.runs, measure);
-    const onlyShown =
+    const why =
       missing > 0
         ? `${plural(missing, "run")} of ${runs.length} had no value`
         : options.metrics === undefined
@@ -218,10 +240,18 @@ function samplesOf(baseline: ComparisonSide, candidate: ComparisonSide, options:
           : isRequested(measure.metric)
             ? undefined
             : "not asked for";
+    const operations =
+      why === undefined && options.metrics === undefined ? lackOfOperations(measure.metric, runs) : undefined;
+    const onlyShown =
+      operations === undefined
+        ? why
+        : `it needs ${formatCount(operations.needed)} operations per run, and one run had ${formatCount(operations.fewest)}`;
     const strata = alike
       .map(([one, other]) => ({ first: valuesOf(one, measure), second: valuesOf(other, measure) }))
       .filter((stratum) => stratum.first.length > 0 && stratum.second.length > 0);
-    return strata.length === 0 ? [] : [{ ...measure, baseline: first, candidate: second, onlyShown, strata }];
+    return strata.length === 0
+      ? []
+      : [{ ...measure, baseline: first, candidate: second, onlyShown, operations, strata }];
   });
 }
 

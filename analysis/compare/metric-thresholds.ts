@@ -3,9 +3,8 @@ import { fileInputError } from "../../schema/errors.ts";
 import type { MetricKind } from "../../schema/objectives/metric-names.ts";
 import { type Metric, parseMetric } from "../../schema/objectives/metrics.ts";
 import { operationsNeeded } from "../../schema/objectives/sample-requirements.ts";
-import type { RunRecord } from "../../schema/results/comparison.ts";
+import type { MetricComparison, RunRecord } from "../../schema/results/comparison.ts";
 import { systems } from "../../schema/systems/index.ts";
-import { formatCount } from "../report/format.ts";
 
 /** Rules for comparing the values of a metric. */
 export interface ComparisonRule {
@@ -167,15 +166,28 @@ export function displayOnlyReason(metric: string, runs: readonly RunRecord[]): s
   if (metric === "achieved_ratio" && !open) {
     return "arrival is closed, so the rates are compared instead";
   }
-  if (percentile === undefined) {
-    return undefined;
-  }
-  if (percentile === "max") {
-    return "the maximum depends on a single operation";
-  }
+  return percentile === "max" ? "the maximum depends on a single operation" : undefined;
+}
+
+/** Returns the number of operations that a percentile needs in each run and the fewest that a run had, if that is less. */
+export function lackOfOperations(metric: string, runs: readonly RunRecord[]): MetricComparison["operations"] {
+  const { subject = "", percentile } = parseComparedMetric(metric, runs) ?? {};
+  if (percentile === undefined) return undefined;
   const needed = operationsNeeded(percentile);
   const fewest = Math.min(...runs.map((run) => run.operations[subject] ?? 0));
-  return fewest < needed
-    ? `it needs ${formatCount(needed)} operations per run, and one run had ${formatCount(fewest)}`
-    : undefined;
+  return fewest < needed ? { needed, fewest } : undefined;
+}
+
+/** Returns true if a metric of one member has no value in a run because the member had nothing to measure. */
+export function hasNoSamples(metric: string, run: RunRecord): boolean {
+  const { subject, member } = parseComparedMetric(metric, [run]) ?? {};
+  return run.operations[`${subject}.${member}`] === 0;
+}
+
+/** Explains how an earlier version defined a metric, if some runs have its value from that version and others do not. */
+export function mixedDefinitionReason(metric: string, runs: readonly RunRecord[]): string | undefined {
+  const found = parseComparedMetric(metric, runs);
+  const reasons = runs.map(({ operations }) => found?.checker?.whyOutdated?.(found, operations));
+  const reason = reasons.find((one, index) => one !== undefined && runs[index]?.values[metric] !== undefined);
+  return reasons.includes(undefined) ? reason : undefined;
 }

@@ -1,7 +1,9 @@
 import { styleText } from "node:util";
 import { formatNameList } from "../../schema/errors.ts";
+import { percentileNames } from "../../schema/objectives/metric-names.ts";
+import { minBeyondPercentile, operationsNeeded } from "../../schema/objectives/sample-requirements.ts";
 import type { Comparison, MetricComparison, MetricOutcome } from "../../schema/results/comparison.ts";
-import { formatMetric, formatRatio, plural } from "../report/format.ts";
+import { formatCount, formatMetric, formatRatio, percentileLabel, plural } from "../report/format.ts";
 import { markdownTable } from "../report/markdown.ts";
 import { sanitizeForTerminal, type TerminalRenderOptions, terminalTable, wrapText } from "../report/terminal.ts";
 import { operationsFailedCheck, violationCheck } from "./compare.ts";
@@ -16,12 +18,33 @@ export const findingLabels: Readonly<Record<MetricOutcome, string>> = {
 const styles = { worse: "red", unclear: "yellow", "no-worse": "green", better: "green", shown: "dim" } as const;
 const outcomeStyles = { pass: "green", regression: "red", inconclusive: "yellow", invalid: "yellow" } as const;
 
-/** Renders a comparison for a terminal. The text ends with a newline. */
-export function renderComparison(comparison: Comparison, options: TerminalRenderOptions): string {
+/** Returns true for a metric that is judged, or that would be if the runs had more operations. */
+export const isMainMetric = ({ finding, operations }: MetricComparison): boolean =>
+  finding !== "shown" || operations !== undefined;
+
+/**
+ * Renders a comparison for a terminal. The text ends with a newline.
+ *
+ * @param options `all` adds the metrics that are never judged by default, each with the reason
+ */
+export function renderComparison(
+  comparison: Comparison,
+  options: TerminalRenderOptions & { readonly all?: boolean },
+): string {
   const paint = (style: Parameters<typeof styleText>[0], text: string): string =>
     options.color ? styleText(style, text, { validateStream: false }) : text;
   const wrap = (text: string, indent: number): string => wrapText(sanitizeForTerminal(text), options.width, indent);
-  const rows = sortByFinding(comparison.metrics).map((metric) => [
+  const others = comparison.metrics.filter((metric) => !isMainMetric(metric));
+  const otherRows = others.map((metric) =>
+    [metric.metric, ...comparisonCells(metric).slice(0, 3), metric.why ?? ""].map(sanitizeForTerminal),
+  );
+  const othersText = options.all
+    ? terminalTable(["not judged", "baseline:", "candidate:", "change:", "because"], otherRows, paint)
+    : wrap(
+        `${plural(others.length, "other metric")} ${others.length === 1 ? "is" : "are"} not judged. --all lists them with the reasons.`,
+        0,
+      );
+  const rows = sortByFinding(comparison.metrics.filter(isMainMetric)).map((metric) => [
     paint(styles[metric.finding], findingLabels[metric.finding]),
     sanitizeForTerminal(metric.metric),
     ...comparisonCells(metric),
@@ -32,7 +55,8 @@ export function renderComparison(comparison: Comparison, options: TerminalRender
     describeSides(comparison)
       .map((line) => wrap(line, 2))
       .join("\n"),
-    comparison.metrics.length === 0 ? "" : terminalTable(comparisonColumns(comparison), rows, paint),
+    rows.length === 0 ? "" : terminalTable(comparisonColumns(comparison), rows, paint),
+    others.length === 0 ? "" : othersText,
     [...comparisonNotes(comparison), ...comparison.left_out.map(describeExcludedRun)]
       .map((line) => wrap(`- ${line}`, 2))
       .join("\n"),
@@ -45,17 +69,17 @@ export function renderComparison(comparison: Comparison, options: TerminalRender
 
 /** Renders a comparison as Markdown, for a pull request. */
 export function renderComparisonMarkdown(comparison: Comparison): string {
-  const judged = sortByFinding(comparison.metrics).filter(({ finding }) => finding !== "shown");
+  const main = sortByFinding(comparison.metrics.filter(isMainMetric));
   const sections = [
     `### ${capitalize(comparison.outcome)}: ${comparisonHeadline(comparison)}`,
     describeSides(comparison)
       .map((line) => `- ${escapeCell(line)}`)
       .join("\n"),
-    judged.length === 0
+    main.length === 0
       ? ""
       : markdownTable(
           comparisonColumns(comparison),
-          judged.map((metric) =>
+          main.map((metric) =>
             [findingLabels[metric.finding], `\`${metric.metric}\``, ...comparisonCells(metric)].map(escapeCell),
           ),
         ),
@@ -87,11 +111,16 @@ export const comparisonColumns = ({ alpha }: Comparison): string[] => [
 
 export function comparisonCells(metric: MetricComparison): string[] {
   const value = (of: number | null): string => (of === null ? "unbounded" : formatMetric(metric.kind, of));
-  const { interval } = metric;
+  // A percentage of zero has no meaning, so a change from or to zero is shown in the metric's unit.
+  const isOfZero = metric.scale === "relative" && (metric.baseline.median === 0 || metric.candidate.median === 0);
+  const { difference } = metric;
+  const interval = isOfZero ? null : metric.interval;
   return [
     value(metric.baseline.median),
     value(metric.candidate.median),
-    changeText(metric, metric.change),
+    isOfZero && difference
+      ? `${difference > 0 ? "+" : "-"}${value(Math.abs(difference))}`
+      : changeText(metric, metric.change),
     interval === null ? "-" : `${changeText(metric, interval.low)} to ${changeText(metric, interval.high)}`,
     metric.finding === "shown" ? "-" : formatPValue(metric.p_corrected),
   ];
@@ -123,6 +152,7 @@ export function comparisonHeadline(comparison: Comparison): string {
     case "invalid":
       return `${plural(comparison.left_out.length, "run")} cannot be used, so nothing is compared`;
     case "inconclusive":
+      if (named("unclear").length === 0) return "a requested metric cannot be compared with this baseline";
       return `${plural(named("unclear").length, "metric")} could not be distinguished from either the baseline or a regression`;
   }
 }
@@ -148,17 +178,32 @@ export function comparisonNotes(comparison: Comparison): string[] {
   }
   const lines = [
     `p: Mann-Whitney over runs, corrected over ${plural(tests, "metric")} (Holm); a change needs p of at most ${alpha} and the metric's threshold (${thresholdsText(metrics)}).`,
+    ...operationsNotes(metrics),
   ];
-  if (outcome !== "inconclusive") {
+  const stubborn = metrics.filter(({ finding, more_runs: runs }) => finding === "unclear" && runs === null);
+  if (outcome !== "inconclusive" || (more_runs === null && stubborn.length === 0)) {
     return lines;
   }
-  const stubborn = metrics.filter(({ finding, more_runs: runs }) => finding === "unclear" && runs === null);
   return [
     ...lines,
     more_runs !== null
       ? `About ${more_runs} more ${more_runs === 1 ? "run" : "runs"} per side would probably settle it.`
       : `More than 100 runs per side would be needed for ${formatNameList(stubborn.map(({ metric }) => metric))}: the difference is too near the threshold for runs that vary this much. Measure longer, on a quieter machine, or set another --threshold.`,
   ];
+}
+
+/** Explains for each percentile why it is not judged, and how much longer the runs would have to be. */
+function operationsNotes(metrics: readonly MetricComparison[]): string[] {
+  const lacking = metrics.flatMap(({ metric, operations }) => (operations ? { metric, ...operations } : []));
+  const groups = [...Map.groupBy(lacking, ({ needed }) => needed)].sort(([a], [b]) => a - b);
+  const notes = groups.map(([needed, own]) => {
+    const percentile = percentileNames.find((name) => operationsNeeded(name) === needed) ?? "max";
+    const fewest = Math.min(...own.map((one) => one.fewest));
+    const remedy = fewest === 0 ? "" : ` Measure ${Math.ceil(needed / fewest)} times as long.`;
+    return `${percentileLabel(percentile)} is not judged for ${plural(own.length, "metric")}: it needs ${formatCount(needed)} operations per run, and the smallest sample has ${formatCount(fewest)}.${remedy}`;
+  });
+  const rule = `A percentile is judged if ${minBeyondPercentile} operations of each run lie above it; --metric judges it on fewer.`;
+  return notes.length === 0 ? [] : [...notes, rule];
 }
 
 function thresholdsText(metrics: readonly MetricComparison[]): string {

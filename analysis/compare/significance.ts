@@ -18,6 +18,8 @@ export interface MetricSample extends ComparisonRule {
   readonly candidate: readonly number[];
   /** The reason why the metric is displayed but not evaluated. */
   readonly onlyShown?: string | undefined;
+  /** Present if the reason is that the runs have too few operations. */
+  readonly operations?: MetricComparison["operations"];
   /** The same values, grouped by the conditions of their runs. Values are compared only within a group. */
   readonly strata: readonly Stratum[];
 }
@@ -119,6 +121,7 @@ function toMetricComparison(
     better,
     finding,
     ...(withoutTest === undefined ? {} : { why: withoutTest.why }),
+    ...(sample.operations && { operations: sample.operations }),
     baseline: summarizeValues(sample.baseline),
     candidate: summarizeValues(sample.candidate),
     difference: finiteOrNull(estimateShift(sample.strata)),

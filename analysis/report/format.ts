@@ -1,6 +1,6 @@
 import { linksOf } from "../../schema/links/link-set.ts";
 import type { LinkChoice, LinkEnd } from "../../schema/links/links.ts";
-import type { MetricKind, PercentileName } from "../../schema/objectives/metric-names.ts";
+import { type MetricKind, type PercentileName, percentileNames } from "../../schema/objectives/metric-names.ts";
 import { formatTopologySelector, isTopologySelector, type Ordinals } from "../../schema/placement/zones.ts";
 import type { Summary } from "../../schema/results/summary.ts";
 import type { FaultEvidence } from "../../schema/run/spec.ts";
@@ -109,6 +109,11 @@ export function formatBounds(objective: {
     .flat()
     .join(" and ");
 }
+
+export const percentileLabel = (name: PercentileName): string => (name === "p999" ? "p99.9" : name);
+
+/** The column headers of a table that has one column for each of `percentileNames`. */
+export const percentileHeads = percentileNames.map((name) => `${percentileLabel(name)}:`);
 
 /** Formats a latency percentile. Returns "failed" if the percentile falls among failed operations. */
 export function latencyText(

@@ -23,6 +23,7 @@ interface CompareCommandOptions extends ResultsOptions, ComparisonOptions {
   readonly baselines: string;
   readonly baseline?: readonly string[];
   readonly excludeInvalid?: boolean;
+  readonly all?: boolean;
   readonly markdown?: string;
   readonly output?: string;
 }
@@ -45,6 +46,7 @@ export const command = new Command()
   .addOption(
     new Option("--leave-out-invalid", "former name of --exclude-invalid").implies({ excludeInvalid: true }).hideHelp(),
   )
+  .option("--all", "also list the metrics that are not judged, with the reasons")
   .option("--markdown <file>", "also write the comparison as Markdown")
   .option("--output <file>", "path of comparison.json (default: in the candidate's latest run folder)")
   .option("-o, --results <folder>", "results folder", "results")
@@ -56,6 +58,7 @@ export const command = new Command()
     const text = renderComparison(comparison.document, {
       color: process.stdout.isTTY === true,
       width: process.stdout.columns ?? 100,
+      all: options.all === true,
     });
     if (options.markdown !== undefined) {
       await writeFile(options.markdown, renderComparisonMarkdown(comparison.document));

@@ -8,6 +8,7 @@ import {
   describeExcludedRun,
   describeSides,
   findingLabels,
+  isMainMetric,
   sortByFinding,
 } from "../../analysis/compare/render-comparison.ts";
 import { toLoadedRun } from "../../analysis/compare/runs.ts";
@@ -122,9 +123,9 @@ function metricsSection(comparison: Comparison): Html {
     ...comparison.warnings.map(({ text, fix }) => `${text} ${fix}`),
   ];
   const [, , ...heads] = comparisonColumns(comparison);
-  const [judged, shown] = [false, true].map((isShown) =>
+  const [judged, shown] = [true, false].map((isMain) =>
     sortByFinding(comparison.metrics)
-      .filter(({ finding }) => (finding === "shown") === isShown)
+      .filter((metric) => isMainMetric(metric) === isMain)
       .map((one) => [
         one.metric,
         { state: findingStates[one.finding], text: findingLabels[one.finding] },
@@ -134,6 +135,6 @@ function metricsSection(comparison: Comparison): Html {
   const tableOf = (caption: string, rows: typeof judged = []): Html =>
     rows.length === 0 ? emptyHtml : htmlTable(caption, ["metric", "finding", ...heads], rows);
   return html`${tableOf("Regressions first", judged)}
-${shown === undefined || shown.length === 0 ? emptyHtml : html`<details><summary>Metrics that are not judged</summary>${tableOf("Other metrics", shown)}</details>`}
+${shown === undefined || shown.length === 0 ? emptyHtml : html`<details><summary>Other metrics that are not judged</summary>${tableOf("Other metrics", shown)}</details>`}
 <ul class="reasons">${messages.map((text) => html`<li>${text}</li>\n`)}</ul>`;
 }

@@ -79,6 +79,12 @@ export interface RegisteredChecker extends Omit<CheckerDefinition, "violations">
   judgedOperations?(metric: ParsedMetric, system: MeasuredSystem): readonly string[] | undefined;
   /** Explains why `orrery compare` shows a metric without judging it, unless the user requests that metric. */
   whyNotCompared?(metric: ParsedMetric): string | undefined;
+  /**
+   * Explains how an earlier version defined a metric, if a stored run has its value from that version.
+   *
+   * @param samples The stored run's number of samples, by subject
+   */
+  whyOutdated?(metric: ParsedMetric, samples: Readonly<Record<string, number>>): string | undefined;
 }
 
 /** Returns the properties of a checker. A checker that declares none has one, with its own name. */

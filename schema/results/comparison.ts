@@ -20,7 +20,7 @@ export const runRecordSchema = z.strictObject({
   values: z.record(z.string(), z.number().nullable()),
   /**
    * The number of completed operations in the measure phase, by name. `writes` counts all write operations, and
-   * `replication` counts the writes whose replication was tracked.
+   * `replication` counts the writes whose replication was tracked. `replication.<member>` counts those of other members.
    */
   operations: z.record(z.string(), z.int().min(0)),
   /** The operations that mostly failed, although no objective allows that. Absent in older records. */
@@ -71,6 +71,8 @@ const metricComparisonSchema = z.strictObject({
   finding: z.enum(metricOutcomes),
   /** The reason why the metric was not evaluated, or was evaluated without a statistical test. */
   why: z.string().optional(),
+  /** Present if a percentile is not evaluated for lack of operations: how many a run needs, and the fewest that one had. */
+  operations: z.strictObject({ needed: z.int(), fewest: z.int() }).optional(),
   baseline: spreadSchema,
   candidate: spreadSchema,
   /** The Hodges-Lehmann shift in the metric's unit, or null if it is unbounded. */
