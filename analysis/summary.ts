@@ -84,7 +84,7 @@ export async function analyseRun(runFolder: string): Promise<Analysis> {
   const summary =
     earlier === undefined || haveSameOutcome(earlier, recomputed)
       ? recomputed
-      : { ...(recomputed.checkers && { checkers: recomputed.checkers }), ...earlier };
+      : { ...(recomputed.checkers && { checkers: recomputed.checkers }), ...substitutesOf(data), ...earlier };
   return { data, completeRun: whole, summary, recomputed, isFirst: earlier === undefined };
 }
 
@@ -184,6 +184,7 @@ function summaryOf(data: RunData, whole: CompleteRun | null): z.input<typeof sum
     checks,
     ...(properties && { properties }),
     ...(whole && { blind_spots: whole.checked.flatMap(({ judgement }) => judgement.blindSpots ?? []) }),
+    ...substitutesOf(data),
     ...(caveats.length > 0 && { caveats }),
     ...(memoryTrend && { memory_trend: memoryTrend }),
     objectives,
@@ -213,6 +214,14 @@ function summaryOf(data: RunData, whole: CompleteRun | null): z.input<typeof sum
     environment:
       environment && conductor ? { ...environment, images: imagesDuringRun(environment, conductor) } : environment,
   };
+}
+
+/** Derives the substitutes from the images that the pods ran, which every entry point and every version records. */
+function substitutesOf({ experiment, environment }: RunData): Pick<Summary, "substitutes"> {
+  if (experiment === null || environment === null) return {};
+  const names = environment.images.map(({ image }) => image.replace(/^.*\//, "").replace(/[:@].*$/, ""));
+  const substitutes = systemOf(experiment.network).substitutes?.(experiment.network, (name) => names.includes(name));
+  return substitutes?.length ? { substitutes: [...substitutes] } : {};
 }
 
 /** Returns the summary field with the halts that checkers saw, and the longest halt of the writes. */

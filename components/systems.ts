@@ -1,4 +1,4 @@
-import type * as pulumi from "@pulumi/pulumi";
+import * as pulumi from "@pulumi/pulumi";
 import { versionText } from "../schema/actions/upgrades.ts";
 import { addedCheckersOf } from "../schema/checkers/registry.ts";
 import type { Experiment } from "../schema/experiment.ts";
@@ -106,10 +106,19 @@ export function createNetwork(
   { connector, ...args }: NetworkArgs & { readonly connector?: string | undefined },
   opts: pulumi.ComponentResourceOptions & { readonly parent: pulumi.Resource },
 ): NetworkHandle {
+  warnOfSubstitutes(args, opts.parent);
   const network = componentOf(args.experiment).create(name, args, opts);
   return connector === undefined
     ? network
     : { ...network, connector: createConnectorConfigMap(connector, args, { parent: opts.parent }) };
+}
+
+function warnOfSubstitutes({ experiment: { network }, target }: NetworkArgs, parent: pulumi.Resource): void {
+  const system = systemOf(network);
+  const runs = (image: string): boolean => system.images(network, target.pullsImages).includes(image);
+  for (const { program, replaces } of system.substitutes?.(network, runs) ?? []) {
+    pulumi.log.warn(`The network runs ${program} instead of ${replaces}.`, parent);
+  }
 }
 
 /**

@@ -20,6 +20,12 @@ export function runOriginText({ experiment, system, target, started, run, enviro
   return `${experiment} · ${system} on ${target} · ${when} · run ${run}${commit}${beside}`;
 }
 
+/** Returns one sentence that names the substitutes that ran, or an empty string. */
+export function substitutesText({ substitutes = [] }: Summary): string {
+  const clauses = substitutes.map(({ program, replaces }) => `${program} instead of ${replaces}`);
+  return clauses.length === 0 ? "" : `Substitutes: the network ran ${clauses.join(", and ")}.`;
+}
+
 /** Abbreviates a commit as `git describe --always --dirty` does. */
 export const commitText = ({ id, hasChanges }: ProjectCommit): string =>
   `${id.slice(0, 8)}${hasChanges ? "-dirty" : ""}`;

@@ -6,7 +6,7 @@ import { blindSpotsText, conclusion } from "./conclusion.ts";
 import { damageSentences, damageTitle, numbered } from "./damage-text.ts";
 import { describeFaults } from "./fault-narrative.ts";
 import { plural, upperFirst } from "./format.ts";
-import { formatKeyFigure, keyFigures, runOriginText, verdictLabels } from "./headline.ts";
+import { formatKeyFigure, keyFigures, runOriginText, substitutesText, verdictLabels } from "./headline.ts";
 import { captureLink, logsCommand } from "./next-steps.ts";
 import { firstViolation } from "./requirements.ts";
 import {
@@ -41,6 +41,7 @@ export function renderMarkdown(summary: Summary, excerpt: Excerpt | null = null)
     proofTable(firstViolation(summary)?.violation.proof),
     reasonList(orderedReasons(summary)),
     withCode(failureAdvice(summary) || blindSpotsText(summary)),
+    escapeMarkdown(substitutesText(summary)),
     ...(excerpt === null ? [] : [timelineSection(summary, excerpt), capturesSection(excerpt)]),
     keyFigures(summary)
       .map((one) => `**${escapeMarkdown(formatKeyFigure(one))}** ${escapeMarkdown(one.name)}`)

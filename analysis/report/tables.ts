@@ -1,5 +1,6 @@
 import { allCheckers } from "../../schema/checkers/registry.ts";
 import { hasAffectedLinks } from "../../schema/links/link-set.ts";
+import { percentileNames } from "../../schema/objectives/metric-names.ts";
 import type { CheckerResult, Summary, TextTable } from "../../schema/results/summary.ts";
 import { endOfFault } from "../../schema/run/spec.ts";
 import {
@@ -23,6 +24,7 @@ import {
   gapText,
   hasFinality,
   latencyText,
+  percentileHeads,
   recoveryText,
   upperFirst,
 } from "./format.ts";
@@ -43,12 +45,10 @@ export const requirementsTable = (summary: Summary): SummaryTable => ({
   rows: requirementsOf(summary).map(({ name, result, evidence }) => [name, result, evidence]),
 });
 
-const shownPercentiles = ["p50", "p99", "p999", "max"] as const;
-
 export const operationsTable = (summary: Summary): SummaryTable => ({
   caption:
     "Operations of the measure phase; latency is measured from the due time, and failed operations rank as the slowest",
-  heads: ["operation", "completed:", "failed:", "offered:", "achieved:", "p50:", "p99:", "p99.9:", "max:"],
+  heads: ["operation", "completed:", "failed:", "offered:", "achieved:", ...percentileHeads],
   rows: Object.entries(summary.operations).flatMap(([name, { count, errors, offered_rate, achieved_rate }]) => [
     [
       name,
@@ -56,14 +56,14 @@ export const operationsTable = (summary: Summary): SummaryTable => ({
       errors === 0 ? "0" : `${formatCount(errors)} (${formatRatio(errors / count, 1)})`,
       formatRate(offered_rate),
       formatRate(achieved_rate),
-      ...shownPercentiles.map((percentile) => (count === 0 ? "–" : latencyText(summary, name, percentile))),
+      ...percentileNames.map((percentile) => (count === 0 ? "–" : latencyText(summary, name, percentile))),
     ],
     ...(hasFinality(summary, name) ? [finalityRow(summary, name)] : []),
   ]),
 });
 
 function finalityRow(summary: Summary, name: string): string[] {
-  const times = shownPercentiles.map((percentile) => finalityText(summary, name, percentile));
+  const times = percentileNames.map((percentile) => finalityText(summary, name, percentile));
   return [`${name} finality`, "–", "–", "–", "–", ...times];
 }
 

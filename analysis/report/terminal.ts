@@ -7,6 +7,7 @@ import { failureRows } from "./failures.ts";
 import { describeFaults } from "./fault-narrative.ts";
 import { disruptionTerm, finalityLegend } from "./fault-text.ts";
 import { plural, upperFirst } from "./format.ts";
+import { substitutesText } from "./headline.ts";
 import { statusSymbols } from "./html/markup.ts";
 import { firstViolation, type Requirement, requirementsOf } from "./requirements.ts";
 import {
@@ -56,12 +57,12 @@ export function renderSummary(summary: Summary, options: TerminalRenderOptions):
   const checkerSections = (checker: CheckerResult) => [
     wrap(checkerText(checker, summary), 0),
     ...otherProofs(checker, summary).map((proof) => proofTable(proof, maxExamples, paint)),
-    ...checker.tables.map((one) => summaryTable(one, paint)),
+    ...checker.tables.map((one) => fittedTable(one, paint, options.width)),
   ];
   const details = [
     heading(summary, paint),
     ...first.flatMap(checkerSections),
-    operationsSection(summary, paint, options.width),
+    fittedTable(operationsTable(summary), paint, options.width),
     failuresSection(summary, paint, wrap),
     faultsSection(summary, paint, wrap),
     ...others.flatMap(checkerSections),
@@ -76,6 +77,7 @@ export function renderSummary(summary: Summary, options: TerminalRenderOptions):
     proof === undefined ? "" : proofTable(proof, maxEvidenceRows, paint),
     reasonList("Why the run is invalid", mainReason === undefined ? [] : [mainReason], paint, wrap),
     wrap(blindSpotsText(summary), 0),
+    wrap(substitutesText(summary), 0),
     lines(
       wrap(failureAdvice(summary), 0),
       ...(options.nextSteps ?? []).map(sanitizeForTerminal),
@@ -182,14 +184,15 @@ function faultsSection(summary: Summary, paint: Paint, wrap: Wrap): string {
   );
 }
 
-/** Renders the operations table. The p99.9 column is omitted if the table would be wider than the terminal. */
-function operationsSection(summary: Summary, paint: Paint, width: number): string {
-  const fullTable = operationsTable(summary);
-  const text = summaryTable(fullTable, paint);
-  if (text.split("\n").every((line) => visibleLength(line) <= width)) return text;
-  const spare = fullTable.heads.indexOf("p99.9:");
-  const rows = fullTable.rows.map((row) => row.toSpliced(spare, 1));
-  return summaryTable({ ...fullTable, heads: fullTable.heads.toSpliced(spare, 1), rows }, paint);
+/** The columns that are omitted, in this order, from a table that is wider than the terminal. */
+const optionalColumns = ["p95:", "p90:", "p99.9:"];
+
+function fittedTable(table: SummaryTable, paint: Paint, width: number): string {
+  const text = summaryTable(table, paint);
+  const spare = optionalColumns.map((head) => table.heads.indexOf(head)).find((column) => column >= 0);
+  if (spare === undefined || text.split("\n").every((line) => visibleLength(line) <= width)) return text;
+  const rows = table.rows.map((row) => row.toSpliced(spare, 1));
+  return fittedTable({ ...table, heads: table.heads.toSpliced(spare, 1), rows }, paint, width);
 }
 
 function failuresSection(summary: Summary, paint: Paint, wrap: Wrap): string {

@@ -49,9 +49,10 @@ GROUP BY ALL ORDER BY ALL`,
 FROM events e JOIN runs USING (run) GROUP BY e.run, worker ORDER BY ALL`,
   },
   "keramik-replication": {
-    description: "time from a write's acknowledgement until it appears at each member, by percentile, and how many did",
+    description:
+      "time from a write's acknowledgement until it appears at each other member, by percentile, and how many did",
     sql: `WITH spread AS (SELECT *, CASE WHEN seen_us IS NULL THEN NULL ELSE greatest(0, seen_us - accepted_us) END AS after_us
-  FROM replication WHERE phase = 'measure')
+  FROM replication WHERE phase = 'measure' AND member <> accepted_by)
 SELECT run, member, count(*) AS writes, 100.0 * count(after_us) / count(*) AS seen_percent,
   count(*) FILTER (state = 'unknown') AS unknown,
   ${[0.5, 0.9, 0.95, 0.99, 0.999].map((share) => `quantile_disc(after_us, ${share}) / 1e3 AS p${String(share * 100).replace(".", "")}_ms`).join(",\n  ")}

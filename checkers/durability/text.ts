@@ -13,10 +13,15 @@ function formatPercentRoundedUp(share: number): string {
 }
 
 /** Describes the sample size, as in `of 637 acknowledged writes, 327 were read back`. */
-function readBackText({ acknowledged, keys_checked: read, earlier }: DurabilitySummary): string {
+function readBackText(totals: DurabilitySummary): string {
+  const { acknowledged, keys_checked: keys, writes_checked: read = keys, earlier } = totals;
   const count = `${read === 0 ? "none" : formatCount(read)}${earlier ? ` (and ${earlierText(earlier.keys)})` : ""}`;
-  return `of ${plural(acknowledged, "acknowledged write")}, ${count} ${read > 1 ? "were" : "was"} read back`;
+  return `of ${plural(acknowledged, "acknowledged write")}, ${count} ${read > 1 ? "were" : "was"} read back${keysText(totals)}`;
 }
+
+/** Names the number of keys if it differs from the number of writes, because each key holds all of its writes. */
+const keysText = ({ keys_checked: keys, writes_checked: writes }: DurabilitySummary): string =>
+  writes === undefined ? "" : ` from ${plural(keys, "key")}`;
 
 const earlierText = (keys: number): string => `${plural(keys, "write")} of earlier runs`;
 
@@ -48,25 +53,21 @@ export function readBackSummaryText(totals: DurabilitySummary): string {
   if (!isIntact) return `${readBackText(totals)}: ${lossText(totals)}`;
   return totals.keys_checked === 0
     ? readBackText(totals)
-    : detectableLossText(totals).replace("read back", "read back and none was lost");
+    : detectableLossText(totals).replace(readBackText(totals), "$& and none was lost");
 }
 
 /**
  * Describes the evidence for durability, as in `327 of 637 acknowledged writes were read back, enough to detect a loss
  * of 2 % or more`.
  */
-export function durabilityEvidenceText({
-  acknowledged,
-  keys_checked: read,
-  shown_loss: shown,
-  earlier,
-}: DurabilitySummary): string {
+export function durabilityEvidenceText(totals: DurabilitySummary): string {
+  const { acknowledged, keys_checked: keys, writes_checked: read = keys, shown_loss: shown, earlier } = totals;
   // Older results can count more keys than acknowledged writes.
   if (read > acknowledged) return `${plural(read, "key")} were read back`;
   const own = `${formatCount(read)} of ${plural(acknowledged, "acknowledged write")}`;
   const sample = earlier
-    ? `${earlierText(earlier.keys)} and ${own} were read back`
-    : `${own} ${read === 1 ? "was" : "were"} read back`;
+    ? `${earlierText(earlier.keys)} and ${own} were read back${keysText(totals)}`
+    : `${own} ${read === 1 ? "was" : "were"} read back${keysText(totals)}`;
   if (shown === undefined || read >= acknowledged) return sample;
   return shown === 1
     ? `${sample}, too few to be sure of detecting a loss`

@@ -20,9 +20,12 @@ export function durabilityOf(
   const acknowledged = total((result) => result.acknowledged);
   const examples = results.flatMap((result) => result.examples);
   const samples = results.flatMap(({ membersPerKey }) => membersPerKey ?? []);
+  const keys = total((result) => result.keysChecked);
+  const writes = total(({ sample }) => (sample?.writes ?? 0) + (sample?.deletes ?? 0));
   return {
     acknowledged,
-    keys_checked: total((result) => result.keysChecked),
+    keys_checked: keys,
+    ...(writes > keys && { writes_checked: writes }),
     keys_unread: total((result) => result.keysUnread),
     lost: total((result) => result.lost),
     ...(results.some(({ earlier }) => earlier !== undefined) && {

@@ -45,7 +45,7 @@ export const replication: BuiltInChecker<TrackedWrites | null> = {
     ],
     texts: {
       "replication.<percentile>":
-        "time from the acknowledgement until all members had the write; `replication.majority` for a majority, `replication.<member>` for one member",
+        "time from the acknowledgement until all members had the write; `replication.majority` for a majority, `replication.<member>` for one member, over the writes that other members acknowledged",
       "writes[.<member>].…":
         "rate, success ratio and latency of all writes together, or of the writes that one member answered",
       "writes.balance": "lowest write rate of a member / the highest",
@@ -59,6 +59,11 @@ export const replication: BuiltInChecker<TrackedWrites | null> = {
   },
   judgedOperations: ({ subject, measure }, { writes, judged }) =>
     subject === "writes" && measure !== "persisted_ratio" ? writes : (judged?.replication ?? writes),
+  // Records have the number of samples of each member only since its own writes are excluded.
+  whyOutdated: ({ subject, member }, samples) =>
+    subject === "replication" && member !== undefined && samples[`replication.${member}`] === undefined
+      ? "a member's replication time included the writes that it acknowledged itself"
+      : undefined,
   objectiveProblem: (metric, place, { observe, actions }, system) => {
     if (observe.replication !== undefined || replication.judgedOperations?.(metric, system)?.length === 0)
       return undefined;

@@ -21,7 +21,7 @@ export function explainDowntime(
   run: MeasuredRun,
   { deadlineMs, members, writes }: ReplicationStats,
 ): string | undefined {
-  const sentences = members.flatMap(({ endpoint, events }, memberIndex) => {
+  const sentences = members.flatMap(({ endpoint }, memberIndex) => {
     const absences = downtimesOf(run, endpoint.ordinal);
     const missed = writes.filter(({ times }) => times[memberIndex] === Number.POSITIVE_INFINITY);
     if (absences.length === 0 || missed.length === 0) return [];
@@ -29,7 +29,7 @@ export function explainDowntime(
       absences.some(({ fromMs, toMs }) => fromMs <= atMs && atMs <= toMs),
     );
     const description = absences.map((absence) => formatDowntime(absence, run)).join(", and ");
-    return `${plural(missed.length, "write")} of ${events} did not appear at ${endpoint.pod} within ${formatMs(deadlineMs)}. It was ${description}; ${duringDowntime.length} of them were acknowledged during that time.`;
+    return `${plural(missed.length, "write")} of ${writes.length} did not appear at ${endpoint.pod} within ${formatMs(deadlineMs)}. It was ${description}; ${duringDowntime.length} of them were acknowledged during that time.`;
   });
   if (sentences.length === 0) return undefined;
   const { catchUp } = systemOf(run.experiment.network);

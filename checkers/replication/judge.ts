@@ -1,7 +1,7 @@
 import type { BuiltInJudgement } from "../../analysis/checkers/judgement.ts";
 import type { AnalyzedRun } from "../../analysis/checkers/recorded-run.ts";
 import { failedShareText } from "../../analysis/objectives.ts";
-import { formatMs, plural } from "../../analysis/report/format.ts";
+import { formatMs, formatRatio, plural } from "../../analysis/report/format.ts";
 import { honestMembers } from "../../schema/network/validators.ts";
 import { splitMetric } from "../../schema/objectives/metric-names.ts";
 import type { Summary } from "../../schema/results/summary.ts";
@@ -39,7 +39,12 @@ export function judge({ spec, ...rest }: AnalyzedRun<TrackedWrites | null>, dead
     ...checkReplicationValidity(run, result, writes),
     coverage: `${plural(result.all.events, "write")} tracked to ${plural(result.members.length, "member")}; times are accurate to ${formatMs(result.errorMs)}.`,
     tables: [replicationTable(replication, nodes)],
-    samples: { ...(writes && { writes: writes.count }), replication: result.all.events },
+    caveats: caveatsOf(result),
+    samples: {
+      ...(writes && { writes: writes.count }),
+      replication: result.all.events,
+      ...Object.fromEntries(result.members.map(({ endpoint, events }) => [`replication.${endpoint.ordinal}`, events])),
+    },
     explain: (name) => (Number.isFinite(metrics[name]) ? undefined : whyNoValue(name, name in metrics, result, writes)),
     amend: (summary) => ({
       ...summary,
@@ -49,6 +54,18 @@ export function judge({ spec, ...rest }: AnalyzedRun<TrackedWrites | null>, dead
     }),
     section: replicationSection,
   };
+}
+
+/** Describes the writes that were not persisted or not replicated. Writes that the observer may have missed are no caveat. */
+function caveatsOf({ all, persisted, persistedUnknown, deadlineMs }: ReplicationStats): string[] {
+  const only = (count: number, unknown: number, what: string): string[] =>
+    count + unknown < all.events
+      ? [`only ${formatRatio(count / all.events)} of ${plural(all.events, "acknowledged write")} ${what}`]
+      : [];
+  return [
+    ...only(persisted, persistedUnknown, "appeared at the member that acknowledged them"),
+    ...only(all.inTime, all.unknown, `reached every member within ${formatMs(deadlineMs)}`),
+  ];
 }
 
 function whyNoValue(
@@ -69,7 +86,10 @@ function whyNoValue(
   }
   if (member !== undefined && !members.some(({ endpoint }) => endpoint.ordinal === member))
     return `there is no member ${member}`;
-  return all.events === 0 ? "no write was acknowledged" : `it is over the deadline of ${formatMs(deadlineMs)}`;
+  if (all.events === 0) return "no write was acknowledged";
+  return isInfinite
+    ? `it is over the deadline of ${formatMs(deadlineMs)}`
+    : `member ${member} acknowledged every write itself`;
 }
 
 type Fault = Summary["faults"][number];

@@ -34,6 +34,7 @@ export interface ReplicationTimes {
   readonly atBest: Readonly<Record<PercentileName, number | null>>;
 }
 
+/** The times of a member cover the writes that other members acknowledged, because its own are not replicated to it. */
 interface MemberReplication extends ReplicationTimes {
   readonly endpoint: Endpoint;
   /**
@@ -74,7 +75,8 @@ export function replicationOf(
   });
   const members = endpoints.map((endpoint, memberIndex) => {
     const accepted = writes.filter(({ acceptedBy }) => acceptedBy === endpoint.ordinal);
-    const spread = summarizeTimes(writes.map(({ times }) => times[memberIndex] ?? Number.NaN));
+    const ofOthers = writes.filter(({ acceptedBy }) => acceptedBy !== endpoint.ordinal);
+    const spread = summarizeTimes(ofOthers.map(({ times }) => times[memberIndex] ?? Number.NaN));
     return { endpoint, ...spread, accepted: accepted.length, ...persistence(accepted) };
   });
   return {
@@ -211,11 +213,13 @@ export function replicationMetrics(
     shares.push([`writes.${ordinal}.persisted_ratio`, kept(member), writes?.members[memberIndex]?.count]);
     spreads.push([`replication.${ordinal}`, member]);
   }
-  const percentiles = spreads.flatMap(([name, { atBest: best, percentiles: worst }]) =>
-    percentileNames.map((one) => [`${name}.${one}`, (atBest ? best : worst)[one] ?? Number.POSITIVE_INFINITY]),
+  const percentiles = spreads.flatMap(([name, { events, atBest: best, percentiles: worst }]) =>
+    events === 0
+      ? []
+      : percentileNames.map((one) => [`${name}.${one}`, (atBest ? best : worst)[one] ?? Number.POSITIVE_INFINITY]),
   );
   return Object.fromEntries([
     ...shares.flatMap(([name, part, total = 0]) => (total === 0 ? [] : [[name, part / total]])),
-    ...(all.events === 0 ? [] : percentiles),
+    ...percentiles,
   ]);
 }

@@ -1,10 +1,21 @@
 import { type Bar, renderLanes } from "../../analysis/report/charts/lanes.ts";
-import { formatCount, formatMs, formatRate, formatRatio, latencyText } from "../../analysis/report/format.ts";
+import {
+  formatCount,
+  formatMs,
+  formatRate,
+  formatRatio,
+  latencyText,
+  percentileHeads,
+} from "../../analysis/report/format.ts";
 import { emptyHtml, type Html, html, htmlTable } from "../../analysis/report/html/markup.ts";
+import { percentileNames } from "../../schema/objectives/metric-names.ts";
 import type { Summary, TextTable } from "../../schema/results/summary.ts";
 
 type ReplicationSummary = NonNullable<Summary["replication"]>;
 type Nodes = NonNullable<Summary["nodes"]>;
+
+/** A member that acknowledged every write itself has no replication times. */
+const hasReplicationTimes = (node: Nodes[number]): boolean => node.replicated_ratio !== null;
 
 /** Renders the report section on replication times. Returns null if nothing was written. */
 export function replicationSection(summary: Summary): Html | null {
@@ -17,7 +28,7 @@ export function replicationSection(summary: Summary): Html | null {
 ${htmlTable(caption, heads, rows)}
 ${writesTable(summary)}
 ${faultTable(summary, replication)}
-<p class="note">Accepted: acknowledged writes, at a member those that it acknowledged. Persisted: the share that appeared at the member that acknowledged them. Replicated: the share that appeared there within ${formatMs(replication.deadline_ms)}. 0 ms: the write appeared before the client received the acknowledgement. Each time may be off by ${formatMs(replication.error_ms)} to either side.</p>`;
+<p class="note">Accepted: acknowledged writes, at a member those that it acknowledged. Persisted: the share that appeared at the member that acknowledged them. Replicated: the share that appeared within ${formatMs(replication.deadline_ms)}. At a member, this share and the times cover only the writes that other members acknowledged. 0 ms: the write appeared before the client received the acknowledgement. Each time may be off by ${formatMs(replication.error_ms)} to either side.</p>`;
 }
 
 /** Renders the replication times to a majority, to all members and to each member, as ranges on a logarithmic scale. */
@@ -25,7 +36,7 @@ function replicationFigure({ all_ms, majority_ms, deadline_ms: deadlineMs }: Rep
   const spreads = [
     { name: "majority", times: majority_ms },
     { name: "all members", times: all_ms },
-    ...nodes.map(({ pod, replication_ms }) => ({ name: pod, times: replication_ms })),
+    ...nodes.filter(hasReplicationTimes).map(({ pod, replication_ms }) => ({ name: pod, times: replication_ms })),
   ];
   const all = spreads.flatMap(({ times }) => Object.values(times).flatMap((ms) => (ms !== null && ms > 0 ? ms : [])));
   const low = Math.floor(Math.log10(Math.min(deadlineMs / 10, ...all)));
@@ -61,18 +72,28 @@ function replicationFigure({ all_ms, majority_ms, deadline_ms: deadlineMs }: Rep
   });
 }
 
-/** Renders the table of writes per member, or nothing if the summary has no such data. */
+/** Renders the table of all writes and of the writes per member, or nothing if the summary has no such data. */
 function writesTable(summary: Summary): Html {
-  const rows = (summary.nodes ?? []).flatMap(({ pod, ordinal, writes }) => {
-    if (writes === undefined) return [];
-    const { count, rate, success_ratio: share } = writes;
-    const latencies = (["p50", "p99", "p999"] as const).map((name) =>
-      count === 0 ? "none" : latencyText(summary, `writes.${ordinal}`, name),
-    );
-    return [[pod, formatCount(count), formatRate(rate), share === null ? "none" : formatRatio(share), ...latencies]];
-  });
-  const heads = ["member", "answered:", "rate:", "success:", "p50:", "p99:", "p99.9:"];
-  return rows.length === 0 ? emptyHtml : htmlTable("Writes by the member that answered", heads, rows);
+  const members = (summary.nodes ?? []).flatMap(({ pod, ordinal, writes }) =>
+    writes === undefined ? [] : { name: pod, subject: `writes.${ordinal}`, ...writes },
+  );
+  if (members.length === 0) return emptyHtml;
+  const all = {
+    name: "all writes",
+    subject: "writes",
+    count: members.reduce((sum, { count }) => sum + count, 0),
+    rate: summary.metrics["writes.rate"] ?? 0,
+    success_ratio: summary.metrics["writes.success_ratio"] ?? null,
+  };
+  const rows = [all, ...members].map(({ name, subject, count, rate, success_ratio: share }) => [
+    name,
+    formatCount(count),
+    formatRate(rate),
+    share === null ? "none" : formatRatio(share),
+    ...percentileNames.map((percentile) => (count === 0 ? "none" : latencyText(summary, subject, percentile))),
+  ]);
+  const heads = ["member", "answered:", "rate:", "success:", ...percentileHeads];
+  return htmlTable("Writes by the member that answered", heads, rows);
 }
 
 /** Formats a replication time. Null means that the deadline was exceeded. */
@@ -82,17 +103,17 @@ const formatReplicationTime = (ms: number | null, deadlineMs: number): string =>
 /** Returns the table of replication times. It has no rows if nothing was written. */
 export function replicationTable(found: ReplicationSummary, nodes: Nodes): TextTable {
   const share = (ratio: number | null): string => (ratio === null ? "–" : formatRatio(ratio));
-  const row = (name: string, spread: (typeof nodes)[number]["replication_ms"], ...shares: readonly string[]) => [
+  const row = (name: string, spread: Nodes[number]["replication_ms"] | null, ...shares: readonly string[]) => [
     name,
     ...shares,
-    ...[spread.p50, spread.p99, spread.p999, spread.max].map((ms) => formatReplicationTime(ms, found.deadline_ms)),
+    ...percentileNames.map((one) => (spread === null ? "–" : formatReplicationTime(spread[one], found.deadline_ms))),
   ];
   const counts = (count: number, persisted: number | null, replicated: number | null): string[] => {
     return [formatCount(count), share(persisted), share(replicated)];
   };
   return {
-    caption: "From the acknowledgement of a write until it appeared at the member",
-    heads: ["replication to", "accepted:", "persisted:", "replicated:", "p50:", "p99:", "p99.9:", "max:"],
+    caption: "From the acknowledgement of a write until it appeared at other members",
+    heads: ["replication to", "accepted:", "persisted:", "replicated:", ...percentileHeads],
     rows:
       found.events === 0
         ? []
@@ -100,7 +121,11 @@ export function replicationTable(found: ReplicationSummary, nodes: Nodes): TextT
             row("every member", found.all_ms, ...counts(found.events, found.persisted_ratio, found.replicated_ratio)),
             row(`${found.majority} of ${nodes.length}`, found.majority_ms, "", "", ""),
             ...nodes.map((node) =>
-              row(node.pod, node.replication_ms, ...counts(node.accepted, node.persisted_ratio, node.replicated_ratio)),
+              row(
+                node.pod,
+                hasReplicationTimes(node) ? node.replication_ms : null,
+                ...counts(node.accepted, node.persisted_ratio, node.replicated_ratio),
+              ),
             ),
           ],
   };
@@ -111,8 +136,13 @@ function faultTable({ faults }: Summary, { deadline_ms }: ReplicationSummary): H
     const spread = meanwhile?.replication_ms;
     return spread === undefined
       ? []
-      : [[`${position + 1}: ${kind}`, ...[spread.p50, spread.p99].map((ms) => formatReplicationTime(ms, deadline_ms))]];
+      : [
+          [
+            `${position + 1}: ${kind}`,
+            ...percentileNames.map((one) => formatReplicationTime(spread[one], deadline_ms)),
+          ],
+        ];
   });
   const caption = "Time until every member had the writes that were acknowledged during each fault";
-  return rows.length === 0 ? emptyHtml : htmlTable(caption, ["fault", "p50:", "p99:"], rows);
+  return rows.length === 0 ? emptyHtml : htmlTable(caption, ["fault", ...percentileHeads], rows);
 }

@@ -94,16 +94,17 @@ function warnAboutMissedWrites({ workers }: Run, { all }: ReplicationStats, find
 
 function checkSampleSize(
   judged: readonly Objective[],
-  { all }: ReplicationStats,
+  { all, members }: ReplicationStats,
   system: AnySystem,
   findings: CheckFindings,
 ): void {
   for (const { metric } of judged) {
-    const { subject, percentile } = parseMetric(metric, system) ?? {};
+    const { subject, member, percentile } = parseMetric(metric, system) ?? {};
     const needed = subject !== "replication" || percentile === undefined ? 0 : operationsNeeded(percentile);
-    if (all.events < needed) {
+    const { events } = members.find(({ endpoint }) => endpoint.ordinal === member) ?? all;
+    if (events < needed) {
       findings.failure(
-        `${metric} is judged on ${plural(all.events, "write")}; it needs ${formatCount(needed)}.`,
+        `${metric} is judged on ${plural(events, "write")}; it needs ${formatCount(needed)}.`,
         fixes.more,
       );
     }

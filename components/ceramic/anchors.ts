@@ -53,12 +53,11 @@ interface AnchorPart extends AnchorProgram {
  * @returns the resources that peers must wait for, because a peer exits immediately if it cannot reach them
  */
 export function createAnchors(scope: CeramicScope): pulumi.Resource[] {
-  const { args, peers, parent } = scope;
+  const { args, peers } = scope;
   const { experiment, target } = args;
   const { network } = experiment;
   if (!deploysAnchorService(network)) return [];
   const upstream = usesUpstreamAnchorService(network, target.pullsImages);
-  if (!upstream) pulumi.log.warn("Anchors are created by nodes/cas, a stub for ceramic-anchor-service.", parent);
   const { cas, casPort, chain, chainPort } = anchorService;
   const key = pulumi.secret(args.rootSecret.apply((root) => groupKey(root, "ceramic", "wallet")));
   const wallet = peers.secret("wallet", "ganache-wallet", {

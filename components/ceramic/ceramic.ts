@@ -46,9 +46,6 @@ export class CeramicNetwork extends pulumi.ComponentResource {
     super("orrery:ceramic:CeramicNetwork", name, {}, opts);
     const { experiment, target } = args;
     const network = withChosenIpfs(experiment.network, target.pullsImages);
-    if (!target.pullsImages && experiment.network.groups.some(({ pulledIpfs }) => pulledIpfs?.kind === "rust")) {
-      pulumi.log.warn("Peers run kubo instead of ceramic-one, whose image this cluster does not pull.", this);
-    }
     const chosen = { ...args, experiment: { ...experiment, network } };
     const { seed } = experiment;
     const plan = planCeramic(network, seed, args.namespace.name);

@@ -66,7 +66,6 @@ export class QuorumNetwork extends pulumi.ComponentResource {
     const members = membersOf(network, args.namespace.name);
     const tessera = usesTessera(network, args.target.pullsImages);
     const scope: QuorumScope = { name, args, network, members, keys: keysOf(args), nodes, tessera, parent: this };
-    warnIfTesseraIsStubbed(scope);
     const documents = pulumi.output(scope.keys).apply((keys) => buildNetworkFiles(network, args.namespace.name, keys));
 
     const secret = (kind: string, values: Record<string, pulumi.Input<string>>) =>
@@ -111,13 +110,6 @@ export class QuorumNetwork extends pulumi.ComponentResource {
     };
     this.registerOutputs({ endpoints: this.handle.endpoints });
   }
-}
-
-/** Warns if a stub replaces Tessera. The run's results report this too. */
-function warnIfTesseraIsStubbed({ args, network, tessera, parent }: QuorumScope): void {
-  if (network.privacy !== "tessera" || tessera) return;
-  const reason = "private transactions go through nodes/ptm, a stub with Tessera's interface";
-  pulumi.log.warn(`${reason}: target ${args.target.name} has no image of Tessera.`, parent);
 }
 
 /**

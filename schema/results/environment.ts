@@ -8,6 +8,10 @@ export const projectCommitSchema = z.strictObject({
 });
 export type ProjectCommit = z.output<typeof projectCommitSchema>;
 
+/** A program that ran in place of one that the real system uses. */
+export const substituteSchema = z.strictObject({ program: z.string(), replaces: z.string() });
+export type Substitute = z.output<typeof substituteSchema>;
+
 /** The environment of a run: its cluster, nodes and images. The summary includes it unchanged. */
 export const environmentSchema = z.strictObject({
   target: z.string(),

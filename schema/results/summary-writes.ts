@@ -7,6 +7,8 @@ export const durabilitySummarySchema = z.strictObject({
   acknowledged: z.int(),
   /** The number of keys that were read back and compared with their last write. */
   keys_checked: z.int(),
+  /** The acknowledged writes that those keys prove, if they prove more than one each, as a document with a history does. */
+  writes_checked: z.int().optional(),
   keys_unread: z.int(),
   /** The number of checked writes that no member had (`lost`), and that only some members had (`missing`). */
   lost: z.int(),
@@ -101,7 +103,10 @@ export const memberReplicationSchema = z.strictObject({
    */
   accepted: z.int(),
   persisted_ratio: z.number().nullable(),
-  /** The fraction of all acknowledged writes that became visible on this member within the deadline. */
+  /**
+   * The fraction of the writes of other members that became visible on this member within the deadline; null if there
+   * were none. `unknown` and `replication_ms` cover the same writes. Older summaries include the member's own writes.
+   */
   replicated_ratio: z.number().nullable(),
   unknown: z.int(),
   replication_ms: replicationPercentilesMs,

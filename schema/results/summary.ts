@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { podRecordSchema } from "../network/member-pods.ts";
 import { metricKinds } from "../objectives/metric-names.ts";
-import { environmentSchema } from "./environment.ts";
+import { environmentSchema, substituteSchema } from "./environment.ts";
 import { failureGroupSchema } from "./failures.ts";
 import { percentilesMs } from "./percentiles.ts";
 import { referenceSchema } from "./run-files.ts";
@@ -168,6 +168,8 @@ export const summarySchema = z.strictObject({
   properties: z.array(propertyResultSchema).optional(),
   /** The defects that the experiment cannot detect, each with the reason. Absent where `properties` is, and in older summaries. */
   blind_spots: z.array(z.string()).optional(),
+  /** The programs that ran in place of those of the real system. Absent if there were none, and in older summaries. */
+  substitutes: z.array(substituteSchema).optional(),
   /** What got worse without failing the run, as clauses that complete "pass, but". Absent if nothing did. */
   caveats: z.array(z.string()).optional(),
   /** The final height at which the run found a chain whose volumes were filled, and the field that named the data. */

@@ -54,6 +54,12 @@ export const ceramic = defineSystem({
   holders: ({ replicas }) => ({ peer: replicas }),
   cpuLimit: cpuLimitOf,
   images: imagesOf,
+  substitutes: ({ groups }, runs) => [
+    ...(groups.some(({ pulledIpfs }) => pulledIpfs?.kind === "rust") && runs("kubo") && !runs("ceramic-one")
+      ? [{ program: "kubo", replaces: "ceramic-one" }]
+      : []),
+    ...(runs("cas") ? [{ program: "Orrery's stub anchor service", replaces: "ceramic-anchor-service" }] : []),
+  ],
   catchUp: {
     text: "A js-ceramic peer is notified of each write once, over pubsub, and does not request writes that it missed. A missed write appears on that peer when its stream changes again or is next read there.",
     fix: "Judge the members that stayed up with replication.<ordinal>, write to the same documents again, or read them from that peer.",

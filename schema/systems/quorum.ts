@@ -93,6 +93,15 @@ export const quorum = defineSystem({
     ...(section.privacy === "none" ? [] : [usesTessera(section, pulls) ? "tessera" : "ptm"]),
     ...(section.racecourse === undefined ? [] : ["racecourse"]),
   ],
+  substitutes: ({ privacy }, runs) =>
+    runs("ptm")
+      ? [
+          {
+            program: "Orrery's stub private transaction manager",
+            replaces: privacy === "tessera" ? "Tessera" : "Constellation",
+          },
+        ]
+      : [],
   problems: networkProblems,
   loadProblems,
   changeProblems: scaleDownProblems,

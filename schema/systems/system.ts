@@ -8,6 +8,7 @@ import type { FaultKind, MemberFaultKind } from "../faults/faults.ts";
 import type { networkLinks } from "../links/profiles.ts";
 import type { PodGroup } from "../network/groups.ts";
 import type { Validators } from "../network/validators.ts";
+import type { Substitute } from "../results/environment.ts";
 import type { Endpoint } from "../run/spec.ts";
 import type { NetworkLayout } from "../saved/network-layout.ts";
 import type { ArrivalSettings } from "../workload/rate-over-time.ts";
@@ -221,6 +222,12 @@ export interface SystemDefinition<
    * @param pulls True if the cluster can pull images from public registries.
    */
   readonly images: (network: z.output<Network>, pulls: boolean) => readonly string[];
+  /**
+   * Returns the programs that run in place of those of the real system. Deployments warn of them, and reports name them.
+   *
+   * @param runs Returns true if a pod of the network runs the image with that name in images/table.ts.
+   */
+  readonly substitutes?: (network: z.output<Network>, runs: (image: string) => boolean) => readonly Substitute[];
   /** Returns the problems that involve several fields, such as impossible quorums or unsupported combinations. */
   readonly problems: (network: z.output<Network>) => readonly ValidationFinding[];
   /** Returns the reasons why the network cannot serve the load, such as unsupported operations or exceeded limits. */

@@ -1,4 +1,5 @@
 import { faultTraits } from "../../../schema/faults/faults.ts";
+import { percentileNames } from "../../../schema/objectives/metric-names.ts";
 import type { CheckerResult, Reason, Summary } from "../../../schema/results/summary.ts";
 import type { TracesFile } from "../../../schema/results/telemetry-files.ts";
 import type { CompleteRun } from "../../measured-run.ts";
@@ -17,8 +18,8 @@ import { damageSentences, damageTitle } from "../damage-text.ts";
 import { failureRows } from "../failures.ts";
 import { describeFaults } from "../fault-narrative.ts";
 import { disruptionTerm, type FaultEvent, finalityLegend, memberEvents } from "../fault-text.ts";
-import { formatCount, formatMs, formatRatio, plural, upperFirst } from "../format.ts";
-import { formatKeyFigure, keyFigures, runOriginText, verdictLabels } from "../headline.ts";
+import { formatCount, formatMs, formatRatio, percentileHeads, plural, upperFirst } from "../format.ts";
+import { formatKeyFigure, keyFigures, runOriginText, substitutesText, verdictLabels } from "../headline.ts";
 import { firstViolation } from "../requirements.ts";
 import { faultsTable, operationsTable, orderedCheckers, requirementsTable, type SummaryTable } from "../tables.ts";
 import { renderDocument, renderSection, type Section } from "./document.ts";
@@ -98,14 +99,14 @@ function tracesSection(traces: OptionalResult<TracesFile>, run: CompleteRun): Se
 function verdictHeader(summary: Summary, excerpt: Excerpt | null): Html {
   const { verdict } = summary;
   const { sign, word } = verdictLabels[verdict];
-  const advice = failureAdvice(summary) || blindSpotsText(summary);
+  const notes = [failureAdvice(summary) || blindSpotsText(summary), substitutesText(summary)];
   return html`<header class="verdict ${verdict}">
 <p class="origin">${runOriginText(summary)}</p>
 <h1><span class="sign" aria-hidden="true"><span>${sign}</span></span> ${word}</h1>
 <p class="lead">${upperFirst(conclusion(summary))}</p>
 ${damageList(summary)}${excerpt === null ? emptyHtml : timelineLink(excerpt)}<div id="objectives">${tableIfNotEmpty(requirementsTable(summary))}</div>
 ${reasonList(orderedReasons(summary))}
-${advice === "" ? emptyHtml : html`<p class="advice">${withCode(advice)}</p>`}
+${notes.map((note) => (note === "" ? emptyHtml : html`<p class="advice">${withCode(note)}</p>`))}
 </header>`;
 }
 
@@ -141,7 +142,7 @@ function operationTables(summary: Summary): Html {
   const rows = Object.entries(summary.operations).map(
     ([name, { dropped, errors_by_code: errors, service_ms: found }]) => [
       name,
-      ...(found === null ? ["–", "–", "–"] : [found.p50, found.p99, found.max].map(formatMs)),
+      ...percentileNames.map((percentile) => (found === null ? "–" : formatMs(found[percentile]))),
       formatCount(dropped),
       Object.entries(errors)
         .map(([code, count]) => `${code} ${formatCount(count)}`)
@@ -150,7 +151,7 @@ function operationTables(summary: Summary): Html {
   );
   return html`${tableIfNotEmpty(operationsTable(summary))}${htmlTable(
     "Service time (from the actual send, as a closed-loop driver would report it) and errors",
-    ["operation", "p50:", "p99:", "max:", "never sent:", "errors"],
+    ["operation", ...percentileHeads, "never sent:", "errors"],
     rows,
   )}`;
 }

@@ -33,7 +33,9 @@ export async function describeEnvironment(
   for (const pod of pods.items) {
     for (const status of longRunningStatuses(pod)) {
       const digest = /sha256:[0-9a-f]{64}/.exec(status.imageID)?.[0] ?? null;
-      images.set(`${status.name} ${status.image}`, { name: status.name, image: status.image, digest });
+      // containerd reports an image that was pulled by digest without its name, which only the ID then has.
+      const image = status.image.startsWith("sha256:") ? status.imageID : status.image;
+      images.set(`${status.name} ${image}`, { name: status.name, image, digest });
     }
   }
   const unseen = nodes.items.flatMap((object) => {

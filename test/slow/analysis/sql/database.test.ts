@@ -151,6 +151,20 @@ describe("the named queries that reproduce Keramik's analysis notebook", () => {
     expect(rows.length > 0).toBe(name !== "keramik-replication");
   });
 
+  test("exclude from the replication time of a member the writes that it accepted", async () => {
+    const { folder } = await createRun({
+      members: 2,
+      killAtMs: null,
+      operations: { put: 1 },
+      replication: { deadlineMs: 1_000, delayMs: (_, member, { endpoint }) => (member === endpoint ? -1 : 800) },
+    });
+    const query = `SELECT member, round(p50_ms) FROM (${namedQueries["keramik-replication"].sql}) ORDER BY member`;
+    expect((await (await openDatabase(folder)).query(query)).rows).toEqual([
+      [0, 800],
+      [1, 800],
+    ]);
+  });
+
   test("compute the same statistics from raw events as the merged histograms", async () => {
     const { folder } = await createRun(withOutage);
     const { completeRun } = await analyseRun(folder);

@@ -75,7 +75,7 @@ describe("the Markdown report for pull requests", () => {
     expect(outsideCode).not.toMatch(/<img|@someone|http:\/\/b|(?<!\\)[[\]]/);
     expect(text).not.toMatch(/^# /m);
     for (const row of text.split("\n").filter((line) => line.startsWith("| ") && line.includes("img"))) {
-      expect(row.replaceAll("\\|", "").split("|").length).toBeLessThanOrEqual(11);
+      expect(row.replaceAll("\\|", "").split("|").length).toBeLessThanOrEqual(13);
     }
   });
 });

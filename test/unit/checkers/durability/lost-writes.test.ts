@@ -88,3 +88,12 @@ test("results from older releases, which do not record the sample size, pass wit
   expect(summary.durability).not.toHaveProperty("shown_loss");
   expect(summary.metrics).not.toHaveProperty("missing_writes");
 });
+
+test("the report counts writes, not keys, if each key that was read back holds several writes", async () => {
+  const { summary } = await analyseSimulatedRun({ editWorker: durability({ keysChecked: 10 }) });
+  const all = summary.durability?.acknowledged;
+  expect(summary.durability).toMatchObject({ keys_checked: 20, writes_checked: all });
+  const markdown = renderMarkdown(summary);
+  expect(markdown).toContain(`${all} of ${all} acknowledged writes were read back from 20 keys`);
+  expect(markdown).toContain(`${all} were read back from 20 keys and none was lost; enough to detect`);
+});

@@ -63,10 +63,17 @@ describe("time to replicate", () => {
           operation.phase === "measure" ? [[0, 1, 2].map((member) => Math.max(0, delayOf(20)(write, member)))] : [],
       ),
     );
+    const acceptors = [0, 1].flatMap((worker) =>
+      followedWrites(
+        simulate(shortRun).filter((operation) => operation.worker === worker && operation.phase === "measure"),
+      ).map(({ endpoint }) => endpoint),
+    );
+    const delaysAt = (member: number) =>
+      expectedDelays.flatMap((row, write) => (acceptors[write] === member ? [] : (row[member] ?? Number.NaN)));
     const expectedByMetric = {
-      "replication.0": expectedDelays.map((row) => row[0] ?? Number.NaN),
-      "replication.1": expectedDelays.map((row) => row[1] ?? Number.NaN),
-      "replication.2": expectedDelays.map((row) => row[2] ?? Number.NaN),
+      "replication.0": delaysAt(0),
+      "replication.1": delaysAt(1),
+      "replication.2": delaysAt(2),
       "replication.majority": expectedDelays.map((row) => [...row].sort((a, b) => a - b)[1] ?? Number.NaN),
       replication: expectedDelays.map((row) => Math.max(...row)),
     };
@@ -147,8 +154,8 @@ describe("time to replicate", () => {
     const killedAtMs = 2_000 + 4_000; // In shortRun, kv-0 is killed at this time and is ready 3.2 s later.
     const isDown = (atMs: number): boolean => atMs > killedAtMs && atMs < killedAtMs + 3_200;
     let missed = 0;
-    const delayMs: SimulatedReplication["delayMs"] = (_, member, { completedMs, phase }) => {
-      if (member !== 0 || !isDown(completedMs)) return 2;
+    const delayMs: SimulatedReplication["delayMs"] = (_, member, { completedMs, phase, endpoint }) => {
+      if (member !== 0 || endpoint === 0 || !isDown(completedMs)) return 2;
       missed += phase === "measure" ? 1 : 0;
       return Number.POSITIVE_INFINITY;
     };
@@ -158,7 +165,8 @@ describe("time to replicate", () => {
     });
     expect(missed).toBeGreaterThan(20);
     const events = summary.replication?.events ?? 0;
-    expect(nodeOf(summary, 0)?.replicated_ratio).toBeCloseTo(1 - missed / events, 9);
+    const ofOthers = events - (nodeOf(summary, 0)?.accepted ?? 0);
+    expect(nodeOf(summary, 0)?.replicated_ratio).toBeCloseTo(1 - missed / ofOthers, 9);
     expect(nodeOf(summary, 1)?.replicated_ratio).toBe(1);
     expect(summary.valid).toBe(true);
     expect(summary.checkers?.find(({ name }) => name === "replication")?.text).toBe(
@@ -193,7 +201,8 @@ describe("time to replicate", () => {
       }),
     });
     expect(nodeOf(summary, 2)?.replication_ms.p50).toBe(900);
-    expect(summary.replication?.unknown).toBe(nodeOf(summary, 2)?.unknown);
+    const { accepted = 0, unknown = 0 } = nodeOf(summary, 2) ?? {};
+    expect(Math.abs(unknown / ((summary.replication?.events ?? 0) - accepted) - 1 / 3)).toBeLessThan(0.05);
     expect(Math.abs((summary.replication?.unknown ?? 0) - (summary.replication?.events ?? 0) / 3)).toBeLessThan(3);
   });
 });
