@@ -3,7 +3,7 @@ import { containerDowntimeMs } from "../../schema/faults/evidence.ts";
 import { faultTraits } from "../../schema/faults/faults.ts";
 import { linksOf } from "../../schema/links/link-set.ts";
 import type { Summary } from "../../schema/results/summary.ts";
-import { faultText, hasNewLeader, heightText, relayText } from "./fault-text.ts";
+import { faultText, hasNewLeader, heightText, measurementDoubtOf, relayText } from "./fault-text.ts";
 import { formatCount, formatMs, formatRange, placesText, plural } from "./format.ts";
 
 type Fault = Summary["faults"][number];
@@ -85,9 +85,12 @@ function crashFilesText({ crashPoint, crashAgain, members }: Fault): string {
   return text && `,${text}`;
 }
 
+/** States what the probes of a link fault showed, in the words of the fault table, unless they verified every link. */
 function sampleText(fault: Fault): string {
   const probed = Math.max(0, ...(fault.measured ?? []).map(({ links }) => links));
-  return probed > 0 && probed < (linksOf(fault)?.size ?? 0) ? ` (verified on a sample of ${probed})` : "";
+  const sample = probed > 0 && probed < (linksOf(fault)?.size ?? 0) ? ` on a sample of ${probed}` : "";
+  const doubt = measurementDoubtOf(fault);
+  return doubt === undefined && sample === "" ? "" : ` (${doubt ?? "verified"}${sample})`;
 }
 
 /**

@@ -108,18 +108,17 @@ export function toleranceText({ aspect, tolerance, probes }: LinkOutcome): strin
   return probes === 0 ? "" : `±${formatRatio(linkTolerances.shareOfShare)} plus sampling error`;
 }
 
+/** Returns the reason why the probes do not confirm a link fault, or undefined if they do or if it needs none. */
+export function measurementDoubtOf({ measured = [] }: Summary["faults"][number]): string | undefined {
+  if (measured.some(({ state }) => state === "off")) return "not as requested";
+  if (measured.length > 0 && measured.every(({ probes }) => probes === 0)) return "not measured";
+  return measured.some(({ state }) => state === "unproven") ? "too few probes" : undefined;
+}
+
 /** Returns whether a fault is verified, which means that it was applied and that its links measured as configured. */
-export function faultVerificationOf({ applied, measured = [], relayGroups }: Summary["faults"][number]): {
-  isProved: boolean;
-  text: string;
-} {
-  const doubts = {
-    "not as requested": measured.some(({ state }) => state === "off"),
-    "not measured": measured.length > 0 && measured.every(({ probes }) => probes === 0),
-    "too few probes": measured.some(({ state }) => state === "unproven"),
-    "may be bridged": relayGroups !== undefined,
-  };
-  const [doubt] = Object.entries(doubts).find(([, applies]) => applies) ?? [];
+export function faultVerificationOf(fault: Summary["faults"][number]): { isProved: boolean; text: string } {
+  const { applied, relayGroups } = fault;
+  const doubt = measurementDoubtOf(fault) ?? (relayGroups && "may be bridged");
   return { isProved: applied && doubt === undefined, text: applied ? (doubt ?? "proved") : "not applied" };
 }
 

@@ -31,7 +31,10 @@ export interface Series extends LineStyle {
 /** A vertical line at a point in time. */
 export interface Mark extends LineStyle {
   readonly at: number;
+  /** A noun. Marks that are too close for separate labels share one, such as `faults 1, 2`. */
   readonly label?: string;
+  /** The number that follows the label. */
+  readonly number?: number;
 }
 
 /** A shaded range of the x axis. */
@@ -158,7 +161,7 @@ function optionsOf({ x, y, series, marks = [], bands = [] }: Chart, size: Size):
       emphasis: { disabled: true },
       lineStyle: { color, width: dots === true ? 0 : (width ?? 1.5), type: dash ?? "solid" },
       data: points.map(([at, value]) => [at, value]),
-      ...(index === 0 ? { markLine: markLine(marks), markArea: markArea(bands) } : {}),
+      ...(index === 0 ? { markLine: markLine(marks, x, size), markArea: markArea(bands) } : {}),
     })),
   };
 }
@@ -176,18 +179,49 @@ function symbolsOf(points: Series["points"], color: string, isDotted: boolean): 
 
 const ticksOf = ({ ticks }: Axis): Options => (ticks === undefined ? {} : { customValues: ticks });
 
-function markLine(marks: readonly Mark[]): Options {
+/** An upper estimate of the width of a bold character, and the width of the margins of a chart, in pixels. */
+const characterWidth = 7;
+const marginsWidth = 90;
+const maxNumbersInLabel = 3;
+
+function sharedLabel(marks: readonly Mark[]): string {
+  const texts = [...Map.groupBy(marks, ({ label }) => label)].map(([label, own]) => {
+    const numbers = own.flatMap(({ number }) => number ?? []).sort((a, b) => a - b);
+    const noun = own.length === 1 ? label : `${label}s`;
+    return numbers.length > maxNumbersInLabel ? `${numbers.length} ${noun}` : `${noun} ${numbers.join(", ")}`.trim();
+  });
+  return texts.join(", ");
+}
+
+/** Merges the labels that would overlap. Returns the text of each group by its first mark, above which it is centered. */
+function markLabels(marks: readonly Mark[], { min = 0, max = 1 }: Axis, size: Size): Map<Mark | undefined, string> {
+  const pixelsPerUnit = (sizes[size].width - marginsWidth) / (max - min);
+  const overlaps = (left: readonly Mark[], right: readonly Mark[]): boolean =>
+    ((right[0]?.at ?? 0) - (left[0]?.at ?? 0)) * pixelsPerUnit <
+    ((sharedLabel(left).length + sharedLabel(right).length) / 2 + 1) * characterWidth;
+  const groups: Mark[][] = [];
+  for (const mark of marks.filter(({ label }) => label !== undefined).sort((a, b) => a.at - b.at)) {
+    let group = [mark];
+    // A merged label is wider, so it can overlap the label before it as well.
+    while (groups.length > 0 && overlaps(groups.at(-1) ?? [], group)) group = [...(groups.pop() ?? []), ...group];
+    groups.push(group);
+  }
+  return new Map(groups.map((group) => [group[0], sharedLabel(group)]));
+}
+
+function markLine(marks: readonly Mark[], x: Axis, size: Size): Options {
+  const labels = markLabels(marks, x, size);
   return {
     silent: true,
     animation: false,
     symbol: "none",
-    data: marks.map(({ at, label, color, dash, width }) => ({
-      xAxis: at,
-      lineStyle: { color, type: dash ?? "solid", width: width ?? 1.25 },
+    data: marks.map((mark) => ({
+      xAxis: mark.at,
+      lineStyle: { color: mark.color, type: mark.dash ?? "solid", width: mark.width ?? 1.25 },
       label: {
-        show: label !== undefined,
-        formatter: label ?? "",
-        color,
+        show: labels.has(mark),
+        formatter: labels.get(mark) ?? "",
+        color: mark.color,
         fontSize,
         fontWeight: "bold",
         textBorderWidth: 0,

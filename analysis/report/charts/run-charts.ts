@@ -212,7 +212,7 @@ export function timeAnnotations(
     if (actedAtMs === null) {
       continue;
     }
-    marks.push({ at: at(actedAtMs), label: `fault ${position + 1}`, color: "var(--bad)" });
+    marks.push({ at: at(actedAtMs), label: "fault", number: position + 1, color: "var(--bad)" });
     if (fault.failover_ms !== null) {
       bands.push({ from: at(actedAtMs), to: at(actedAtMs + fault.failover_ms), color: "var(--failover)" });
     }

@@ -88,3 +88,16 @@ test("a disturbance that outlasts the measure phase is a lower bound in a run th
   expect(cellsOf("pass")).toEqual(["at least 6 s", "at least 2.8 s"]);
   expect(describeFaults(open)[0]).toContain("still failing or late when the measure phase ended");
 });
+
+test.each([
+  ["as asked", "verified"],
+  ["off", "not as requested"],
+  ["unproven", "too few probes"],
+])("a link fault whose sampled links were %s is described as %s", (state, text) => {
+  const links = [
+    { from: "kv-0", to: "kv-1" },
+    { from: "kv-1", to: "kv-0" },
+  ];
+  const measured = [{ state, links: 1, probes: 20 }] as NonNullable<typeof fault.measured>;
+  expect(descriptionOf({ kind: "delay", members: [], links, measured })).toContain(`(${text} on a sample of 1)`);
+});

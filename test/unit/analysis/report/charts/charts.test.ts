@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { chartFigure, timeAxis } from "../../../../../analysis/report/charts/line-chart.ts";
 import { type RunEvents, timeAnnotations } from "../../../../../analysis/report/charts/run-charts.ts";
 import { traceFigures } from "../../../../../analysis/report/charts/trace-waterfall.ts";
 import { renderIndex } from "../../../../../analysis/report/html/index-page.ts";
@@ -105,4 +106,43 @@ describe("the index page of runs", () => {
     expect(page).not.toContain("<svg");
     expect(page).toContain('href="%22%3E%3Ca%20href%3D%22%2F%2Fx/report.html"');
   });
+});
+
+test.each([
+  [
+    [10, 40],
+    ["fault 1", "fault 2"],
+    ["fault 1", "fault 2"],
+  ],
+  [
+    [10, 10, 40],
+    ["faults 1, 2", "fault 3"],
+    ["faults 1, 2", "fault 3"],
+  ],
+  [[16, 10], ["fault 1", "fault 2"], ["faults 1, 2"]],
+  [[10, 10, 10, 11], ["4 faults"], ["4 faults"]],
+])("faults at %j s share a label if separate labels would overlap", (seconds, wide, narrow) => {
+  const { text } = chartFigure({
+    id: "chart",
+    title: "Chart",
+    description: "",
+    x: timeAxis(0, 60_000),
+    y: { format: String },
+    series: [
+      {
+        name: "line",
+        color: "black",
+        points: [
+          [0, 1],
+          [60, 2],
+        ],
+      },
+    ],
+    marks: seconds.map((at, index) => ({ at, label: "fault", number: index + 1, color: "red" })),
+  });
+  const labels = text
+    .split("<svg")
+    .slice(1)
+    .map((svg) => [...svg.matchAll(/>([^<]*fault[^<]*)<\/text>/g)].map(([, label]) => label));
+  expect(labels).toEqual([wide, narrow]);
 });
