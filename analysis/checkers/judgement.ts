@@ -55,7 +55,12 @@ export interface EvidenceGap {
   readonly check?: string;
 }
 
+/** Two members that are connected to each other, by ordinal. */
+export type Connection = readonly [one: number, other: number];
+
 export interface BuiltInJudgement extends Judgement {
+  /** Returns the connections at a time in Unix milliseconds, for the topology pictures, or undefined if they are unknown. */
+  connectionsAt?(atMs: number): readonly Connection[] | undefined;
   /** Replaces the titles of properties with those in the terms of this network. */
   readonly titles?: Readonly<Record<string, string>>;
   /** The defects that this checker cannot detect in this experiment, such as `state: the chain has no state request`. */

@@ -12,6 +12,7 @@ export const delivery: BuiltInChecker = {
   name: "delivery",
   title: "Between peers",
   check: null,
+  isShownFirst: true,
   appliesTo: ({ reportsDelivery }) => reportsDelivery === true,
   // Only objectives define how much delivery is enough, so this checker has no properties.
   properties: {},
@@ -21,8 +22,14 @@ export const delivery: BuiltInChecker = {
       text: "median time from a write until another peer had it; `message_latency.<writer>.<reader>` for one pair",
       merge: "largest",
       scopes: ordinals,
+      keyFigure: { name: "message latency p50" },
     },
-    message_latency_p99: { kind: "duration", text: "99th percentile of the same time", merge: "largest" },
+    message_latency_p99: {
+      kind: "duration",
+      text: "99th percentile of the same time",
+      merge: "largest",
+      keyFigure: { name: "message latency p99" },
+    },
     neighbour_latency: { kind: "duration", text: "median of the same time between neighbors", merge: "largest" },
     delivered_ratio: {
       kind: "ratio",

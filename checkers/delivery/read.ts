@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { asyncBufferFromFile, parquetReadObjects } from "hyparquet";
 import { z } from "zod";
@@ -6,7 +7,22 @@ import { type OptionalResult, readOptional } from "../../analysis/results/option
 
 const ordinal = z.int();
 const pairsSchema = z.array(
-  z.object({ writer: ordinal, reader: ordinal, received: z.int(), p50_ms: z.number().nullable() }),
+  z.object({
+    writer: ordinal,
+    reader: ordinal,
+    hops: z.int().nullable(),
+    written: z.int(),
+    received: z.int(),
+    p50_ms: z.number().nullable(),
+  }),
+);
+const latenciesSchema = z.array(
+  z.object({
+    from_time: z.date(),
+    seconds: z.number().positive(),
+    p50_ms: z.number().nullable(),
+    p99_ms: z.number().nullable(),
+  }),
 );
 const linkUseSchema = z.array(
   z.object({
@@ -32,20 +48,27 @@ const resyncsSchema = z.array(
 /** The rows of the tables in tables.ts, limited to the columns that the report uses. */
 export interface PeerTables {
   readonly pairs: z.output<typeof pairsSchema>;
+  /** Empty for runs of earlier versions, and for custom peers that report no timeline. */
+  readonly latencies: z.output<typeof latenciesSchema>;
   readonly linkUse: z.output<typeof linkUseSchema>;
   readonly resyncs: z.output<typeof resyncsSchema>;
 }
 
+const fileOf = (table: string): string => `workers/0/${table}.parquet`;
+
 /** Reads the tables of peer-to-peer measurements, which the first worker collects. */
 export const readPeerTables = (runFolder: string): Promise<OptionalResult<PeerTables>> => {
   const rowsOf = async (table: string): Promise<unknown> => {
-    const file = `workers/0/${table}.parquet`;
+    const file = fileOf(table);
     await requireUnchanged(runFolder, file);
     return await parquetReadObjects({ file: await asyncBufferFromFile(join(runFolder, file)) });
   };
   return readOptional(
     async () => ({
       pairs: pairsSchema.parse(await rowsOf("pairs")),
+      latencies: existsSync(join(runFolder, fileOf("message_latencies")))
+        ? latenciesSchema.parse(await rowsOf("message_latencies"))
+        : [],
       linkUse: linkUseSchema.parse(await rowsOf("link_use")),
       resyncs: resyncsSchema.parse(await rowsOf("resyncs")),
     }),

@@ -6,6 +6,7 @@ import { faultTargetText, formatBytes, formatMs, formatRatio, plural } from "../
 import { emptyHtml, type Html, html, htmlTable } from "../../analysis/report/html/markup.ts";
 import type { OptionalResult } from "../../analysis/results/optional-files.ts";
 import type { Summary } from "../../schema/results/summary.ts";
+import { latencyByFault, latencyFigure } from "./latency-over-time.ts";
 import type { PeerTables } from "./read.ts";
 
 /** Renders the report section for peer-to-peer latency, catch-up times and link traffic. */
@@ -15,7 +16,9 @@ export function peersSection(
   run: MeasuredRun,
 ): Html {
   if ("reason" in tables) return html`<p class="note">${tables.reason}</p>`;
-  return html`${resyncTable(tables.resyncs, summary)}
+  return html`${latencyFigure(tables.latencies, summary, run)}
+${latencyByFault(tables.latencies, run).map(({ caption, heads, rows }) => htmlTable(caption, heads, rows))}
+${resyncTable(tables.resyncs, summary)}
 ${latencyMatrix(tables.pairs)}
 ${linkHeatMap(tables.linkUse, run)}`;
 }

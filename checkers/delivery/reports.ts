@@ -6,6 +6,7 @@ import { delivery } from "./checker.ts";
 import { maxPairwisePeers, peerTables } from "./tables.ts";
 
 const bytes = z.array(z.int().min(0));
+const histogram = z.array(z.tuple([z.number(), z.int()]));
 
 /**
  * A peer's response to `GET /report` (see nodes/mesh/README.md). Times are in Unix milliseconds. Fields with a default
@@ -24,7 +25,9 @@ export const peerReportSchema = z.object({
    * A latency histogram for each other writer, as pairs of microseconds and count. If a write was overwritten before it
    * arrived, its latency runs until the newer write arrived.
    */
-  received: z.array(z.object({ writer: z.string(), latency: z.array(z.tuple([z.number(), z.int()])) })),
+  received: z.array(z.object({ writer: z.string(), latency: histogram })),
+  /** The same latencies of all writers together, by the period in which the writes were made. */
+  timeline: z.array(z.object({ fromMs: z.number(), slotMs: z.number().positive(), latency: histogram })).default([]),
   /** The periods in which the peer was missing writes that were more than a second old. */
   outages: z.array(z.object({ fromMs: z.number(), untilMs: z.number() })).default([]),
   /** The updates that the peer sent over new links, each with the size of the full document for comparison. */
@@ -129,20 +132,15 @@ export class PeerReports {
   }
 
   tables(): Tables {
-    const { pairs, outages, link_use, catch_ups, resyncs } = peerTables;
+    const { pairs, message_latencies, outages, link_use, catch_ups, resyncs } = peerTables;
     const each = <Row>(rowsOf: (peer: number, report: PeerReport) => readonly Row[]): Row[] =>
       [...this.#reports].flatMap(([peer, report]) => rowsOf(peer, report));
     return {
       pairs: {
         ...pairs,
-        rows: this.#pairs.map(({ latencies, ...pair }) => ({
-          ...pair,
-          received: countOf(latencies),
-          p50_ms: percentile(latencies, 0.5),
-          p99_ms: percentile(latencies, 0.99),
-          max_ms: percentile(latencies, 1),
-        })),
+        rows: this.#pairs.map(({ latencies, ...pair }) => ({ ...pair, ...latencyColumns(latencies) })),
       },
+      message_latencies: { ...message_latencies, rows: this.#latencyOverTime() },
       outages: {
         ...outages,
         rows: each((peer, report) =>
@@ -224,6 +222,21 @@ export class PeerReports {
    */
   #ordinalOf(neighbour: string | null): number | null {
     return neighbour === null ? null : (this.#ordinals.get(neighbour) ?? -1);
+  }
+
+  /** Merges the peers' histograms of each period. Restarted peers are omitted, as they are from the pairs. */
+  #latencyOverTime() {
+    const slots = [...this.#reports.values()].flatMap(({ timeline, restarted }) => (restarted ? [] : timeline));
+    return [...Map.groupBy(slots, ({ fromMs }) => fromMs)]
+      .sort(([a], [b]) => a - b)
+      .map(([fromMs, ofPeers]) => {
+        const latencies = ofPeers.flatMap(({ latency }) => latency);
+        return {
+          from_time: new Date(fromMs),
+          seconds: Math.max(...ofPeers.map(({ slotMs }) => slotMs)) / 1000,
+          ...latencyColumns(latencies),
+        };
+      });
   }
 
   #catchUps() {
@@ -323,6 +336,13 @@ const bytesOf = (catchUps: PeerReport["catchUps"]): { readonly part: number; rea
 });
 
 const countOf = (latencies: Latencies): number => latencies.reduce((sum, [, count]) => sum + count, 0);
+
+const latencyColumns = (latencies: Latencies) => ({
+  received: countOf(latencies),
+  p50_ms: percentile(latencies, 0.5),
+  p99_ms: percentile(latencies, 0.99),
+  max_ms: percentile(latencies, 1),
+});
 
 /**
  * Returns a latency percentile as a measurement. The measurement is omitted if no peer wrote, and is a problem if

@@ -15,6 +15,18 @@ export const peerTables = {
       column("max_ms", "DOUBLE", "maximum latency", true),
     ],
   },
+  message_latencies: {
+    description:
+      "One row for each period of the measure phase: how long the writes made in it took to reach the other peers.",
+    columns: [
+      column("from_time", "TIMESTAMP", "start of the period"),
+      column("seconds", "DOUBLE", "its length"),
+      column("received", "INT32", "arrivals of its writes, summed over all peers"),
+      column("p50_ms", "DOUBLE", "median of their latency", true),
+      column("p99_ms", "DOUBLE", "its 99th percentile", true),
+      column("max_ms", "DOUBLE", "maximum latency", true),
+    ],
+  },
   outages: {
     description: "One row for each period in which a peer was missing writes that were more than a second old.",
     columns: [

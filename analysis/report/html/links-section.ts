@@ -7,6 +7,7 @@ import type { CompleteRun } from "../../measured-run.ts";
 import { linkTolerances } from "../../metrics/link-aspects.ts";
 import { type RingLine, renderRing } from "../charts/ring.ts";
 import { type LegendEntry, legend } from "../charts/svg.ts";
+import { type Connections, type ConnectionsAt, connectionsOf, pairsOf } from "../connections.ts";
 import { faultText, formatConfiguredAspect, formatMeasuredAspect, toleranceText } from "../fault-text.ts";
 import { faultTargetText, formatRange, formatTenths, linkChoiceText, maxListedMembers, plural } from "../format.ts";
 import type { Section } from "./document.ts";
@@ -22,7 +23,7 @@ export function linksSection(summary: Summary, run: CompleteRun): Section | null
   const { links } = summary;
   if (links === undefined) return null;
   const content = html`${links.probes === 0 ? unmeasuredNotice(links.problems) : emptyHtml}
-${linkRings(summary.faults, run.spec.endpoints, run.measureFromMs)}
+${linkRings(summary.faults, run.spec.endpoints, run.measureFromMs, connectionsOf(run))}
 ${outcomesTable(summary, run.measureFromMs)}
 ${links.profile === undefined ? emptyHtml : delayMatrices(links.profile)}`;
   return { id: "links", title: "Links between members", content };
@@ -110,6 +111,8 @@ const roundDelayMs = (ms: number): number => Math.max(0, Math.round(ms - 0.25));
 interface FaultGroup {
   readonly fault: FaultEvidence;
   readonly links: LinkSet;
+  /** The connections when the fault started, if they are known. */
+  readonly connections: Connections | undefined;
   /** A description of each occurrence, with its fault number and time range. */
   readonly times: readonly string[];
 }
@@ -127,9 +130,17 @@ function sampleOf(sides: readonly (readonly Endpoint[])[]): Endpoint[] {
     .slice(0, maxListedMembers);
 }
 
-/** Draws a ring of the members for each link fault, with the affected links highlighted. */
-export function linkRings(faults: readonly FaultEvidence[], members: readonly Endpoint[], measureFromMs: number): Html {
-  const groups = groupsOf(faults, measureFromMs);
+/**
+ * Draws a ring of the members for each link fault, with the affected links highlighted. The lines are the members'
+ * connections if those are known, and otherwise the network paths between all pairs.
+ */
+export function linkRings(
+  faults: readonly FaultEvidence[],
+  members: readonly Endpoint[],
+  measureFromMs: number,
+  connectionsAt?: ConnectionsAt,
+): Html {
+  const groups = groupsOf(faults, measureFromMs, connectionsAt);
   if (groups.length === 0) return emptyHtml;
   const keys: LegendEntry[] = [
     { name: "cut", color: "var(--bad)", shape: "dashed" },
@@ -144,7 +155,11 @@ export function linkRings(faults: readonly FaultEvidence[], members: readonly En
 ${rest <= 0 ? emptyHtml : html`<p class="note">${plural(rest, "fault")} more had other links; the tables have them all.</p>`}`;
 }
 
-function groupsOf(faults: readonly FaultEvidence[], measureFromMs: number): FaultGroup[] {
+function groupsOf(
+  faults: readonly FaultEvidence[],
+  measureFromMs: number,
+  connectionsAt?: ConnectionsAt,
+): FaultGroup[] {
   const groups = new Map<string, FaultGroup>();
   for (const [position, fault] of faults.entries()) {
     const links = linksOf(fault);
@@ -153,28 +168,33 @@ function groupsOf(faults: readonly FaultEvidence[], measureFromMs: number): Faul
     const at = (atMs: number): string => formatTenths(atMs - measureFromMs);
     const end = healedAtMs == null ? "not seen to end" : `to ${at(healedAtMs)}`;
     const time = `fault ${position + 1}: ${at(actedAtMs)} ${end}`;
-    const key = JSON.stringify([shape, fault.links ?? fault.linkGroups]);
-    groups.set(key, { fault, links, times: [...(groups.get(key)?.times ?? []), time] });
+    const connections = connectionsAt?.(actedAtMs);
+    const key = JSON.stringify([shape, fault.links ?? fault.linkGroups, connections?.key]);
+    groups.set(key, { fault, links, connections, times: [...(groups.get(key)?.times ?? []), time] });
   }
   return [...groups.values()];
 }
 
-function drawGroup({ fault, links, times }: FaultGroup, all: readonly Endpoint[], id: string): Html {
+function drawGroup({ fault, links, connections, times }: FaultGroup, all: readonly Endpoint[], id: string): Html {
   // Members that lost or kept the same links are placed next to each other.
   const sides = [...Map.groupBy(all, ({ pod }) => links.sideOf(pod)).values()];
   const members = all.length <= maxListedMembers ? all : sampleOf(sides);
   const isCut = fault.shape?.cut === true;
   const { size } = links;
-  const lines = members.flatMap(({ pod: one }, index) =>
-    members.slice(index + 1).map(({ pod: other }): RingLine => {
-      const there = links.has(one, other);
-      const back = links.has(other, one);
-      const ends = there ? { from: one, to: other } : { from: other, to: one };
-      if (!there && !back) return { ...ends, color: "var(--quiet)", width: 0.7 };
-      const color = isCut ? "var(--bad)" : "var(--line-2)";
-      return { ...ends, color, width: size > 60 ? 0.7 : 1.5, isDashed: isCut, isArrow: there !== back };
-    }),
-  );
+  const lines = pairsOf(members, connections).map(([{ pod: one }, { pod: other }]): RingLine => {
+    const there = links.has(one, other);
+    const back = links.has(other, one);
+    const ends = there ? { from: one, to: other } : { from: other, to: one };
+    if (!there && !back) return { ...ends, color: "var(--quiet)", width: 0.7 };
+    const color = isCut ? "var(--bad)" : "var(--line-2)";
+    return {
+      ...ends,
+      color,
+      width: (connections?.size ?? size) > 60 ? 0.7 : 1.5,
+      isDashed: isCut,
+      isArrow: there !== back,
+    };
+  });
   const drawn = sides
     .flat()
     .filter((one) => members.includes(one))
@@ -182,7 +202,7 @@ function drawGroup({ fault, links, times }: FaultGroup, all: readonly Endpoint[]
   const description = `${faultText(fault)} ${faultTargetText(fault)}; ${times.join("; ")}. ${plural(size, "link")}, one way each.`;
   return html`<figure>
 ${renderRing({ id, title: faultText(fault), description }, drawn, lines)}
-<figcaption><strong>${faultText(fault)}</strong> <span>${faultTargetText(fault)}</span> <span>${times.join("; ")}</span>${members === all ? emptyHtml : html` <span>${members.length} of ${plural(all.length, "member")} are drawn</span>`}</figcaption>
+<figcaption><strong>${faultText(fault)}</strong> <span>${faultTargetText(fault)}</span> <span>${times.join("; ")}</span> <span>Lines: ${connections === undefined ? "network paths between all pairs" : "connections when it started"}</span>${members === all ? emptyHtml : html` <span>${members.length} of ${plural(all.length, "member")} are drawn</span>`}</figcaption>
 </figure>
 `;
 }

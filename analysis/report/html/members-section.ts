@@ -10,6 +10,7 @@ import { type HeatMap, heatMap } from "../charts/lanes.ts";
 import { timeTicks } from "../charts/line-chart.ts";
 import { renderRing } from "../charts/ring.ts";
 import { type LegendEntry, legend } from "../charts/svg.ts";
+import { type Connections, connectionsOf, pairsOf } from "../connections.ts";
 import {
   formatCount,
   formatMetric,
@@ -61,7 +62,7 @@ export function memberFigures(grid: MemberGrid, run: CompleteRun, summary: Summa
         }),
       })),
     });
-  return html`${topologyFigure(members, measureFromMs)}${run.spec.endpoints.length > maxListedMembers ? renderOutliers(members) : emptyHtml}
+  return html`${topologyFigure(members, measureFromMs, topologiesOf(run))}${run.spec.endpoints.length > maxListedMembers ? renderOutliers(members) : emptyHtml}
 ${map(
   { id: "memberrate", title: "Operations per second by member", family: "rate", format: formatRate },
   ({ count }) => (count === 0 ? null : (count * 1000) / grid.widthMs),
@@ -96,8 +97,25 @@ export function withMemberHistory<Row extends MemberIdentity>(
   }));
 }
 
-/** Draws the members on a ring, highlighting the leader and the members that faults affected. */
-export function topologyFigure(all: readonly (MemberIdentity & MemberHistory)[], measureFromMs: number): Html {
+/** The connections at one time, with the words that name the time. */
+type Topology = readonly [when: string, connections: Connections];
+
+/** Returns the connections at the start of the measure phase, and those at its end if they differ. */
+function topologiesOf(run: CompleteRun): Topology[] {
+  const [first, last] = [0, run.spec.phases.measureMs].map((ms) => connectionsOf(run)(run.measureFromMs + ms));
+  const topologies: Topology[] = first === undefined ? [] : [["at the start", first]];
+  return last === undefined || last.key === first?.key ? topologies : [...topologies, ["at the end", last]];
+}
+
+/**
+ * Draws the members on a ring, highlighting the leader and the members that faults affected. Lines are drawn only for
+ * known connections.
+ */
+export function topologyFigure(
+  all: readonly (MemberIdentity & MemberHistory)[],
+  measureFromMs: number,
+  topologies: readonly Topology[] = [],
+): Html {
   const members = all.filter(({ ordinal }) => ordinal >= 0);
   const groups = [...Map.groupBy(members, ({ group }) => group)].map(([group, own]) => `${own.length} × ${group}`);
   const leader = members.find(({ role }) => role.startsWith("leader"));
@@ -121,12 +139,15 @@ export function topologyFigure(all: readonly (MemberIdentity & MemberHistory)[],
     isFilled: member === leader,
     ...(member.hits.length > 0 && { color: "var(--bad)" }),
   }));
-  const outline = drawn.flatMap(({ pod }, index) => {
-    const next = drawn[(index + 1) % drawn.length]?.pod ?? pod;
-    return next === pod ? [] : { from: pod, to: next, color: "var(--rule-strong)", width: 1 };
+  const figures = topologies.map(([when, connections], index) => {
+    const lines = pairsOf(drawn, connections).map(([one, other]) => {
+      return { from: one.pod, to: other.pod, color: "var(--quiet)", width: 1 };
+    });
+    const title = `${plural(connections.size, "connection")} ${when} of the measure phase`;
+    return html`<figure>${renderRing({ id: `topology-${index + 1}`, title, description }, drawn, lines)}<figcaption>${title}</figcaption></figure>`;
   });
   return html`<div class="head"><h3>Who took part</h3>${legend(keys)}</div>
-<div class="rings"><figure>${renderRing({ id: "topology", title: "Topology", description }, drawn, outline)}</figure><p>${description}</p></div>`;
+<div class="rings">${figures.length > 0 ? figures : html`<figure>${renderRing({ id: "topology", title: "Topology", description }, drawn, [])}</figure>`}<p>${description}</p></div>`;
 }
 
 const formatOptionalMs = (ms: number | null): string => (ms === null ? "none" : formatMs(ms));

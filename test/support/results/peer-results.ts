@@ -10,6 +10,8 @@ export interface SimulatedPeers {
   readonly measureFromMs: number;
   readonly measureToMs: number;
   readonly cut: { readonly fromMs: number; readonly toMs: number };
+  /** The number of writes, of 30, that each peer received from each other peer. @default 30 */
+  readonly received?: number;
 }
 
 const second = 1_000;
@@ -19,7 +21,7 @@ const sampleOffsetMs = 400;
 /** Writes the simulated peers' report tables to a run folder. */
 export async function writePeerTables(
   folder: string,
-  { peers, measureFromMs, measureToMs, cut }: SimulatedPeers,
+  { peers, measureFromMs, measureToMs, cut, received = 30 }: SimulatedPeers,
 ): Promise<void> {
   const random = uniformRandom(3);
   const ordinals = Array.from({ length: peers }, (_, ordinal) => ordinal);
@@ -45,7 +47,16 @@ export async function writePeerTables(
       .map((reader) => {
         const hops = Math.min((reader - writer + peers) % peers, (writer - reader + peers) % peers);
         const p50_ms = hops * (0.3 + 0.2 * random());
-        return { writer, reader, hops, written: 30, received: 30, p50_ms, p99_ms: 3 * p50_ms, max_ms: 5 * p50_ms };
+        return {
+          writer,
+          reader,
+          hops: neighbours(writer).includes(reader) ? 1 : hops,
+          written: 30,
+          received,
+          p50_ms,
+          p99_ms: 3 * p50_ms,
+          max_ms: 5 * p50_ms,
+        };
       }),
   );
   const resync = {
@@ -57,7 +68,20 @@ export async function writePeerTables(
     sent: 61_000,
     whole: 944_000,
   };
-  const rows = { pairs, link_use: linkUse, resyncs: [resync] };
+  // A write that is made during the cut reaches the other half when the cut ends.
+  const message_latencies = seconds.map((at) => {
+    const fromMs = measureFromMs + at;
+    const p99_ms = fromMs >= cut.fromMs && fromMs < cut.toMs ? cut.toMs - fromMs : 4;
+    return {
+      from_time: new Date(fromMs),
+      seconds: 1,
+      received: peers * (peers - 1),
+      p50_ms: p99_ms / 2,
+      p99_ms,
+      max_ms: p99_ms,
+    };
+  });
+  const rows = { message_latencies, pairs, link_use: linkUse, resyncs: [resync] };
   for (const [name, tableRows] of Object.entries(rows)) {
     const { columns } = peerTables[name as keyof typeof rows];
     await writeTable(join(folder, "workers", "0", `${name}.parquet`), { columns, rows: tableRows });

@@ -1,4 +1,4 @@
-import { readFile, writeFile } from "node:fs/promises";
+import { readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { writeReports } from "../../../../analysis/report/write-reports.ts";
@@ -55,4 +55,46 @@ test("the report flags a readable peer table as damaged if its checksum does not
     await writeFile(join(folder, checksumFile), checksumText([collected]));
   });
   expect(changed).toContain("is damaged");
+});
+
+test("the report starts with message latency over time, and shows the effect of a fault on it", async () => {
+  const [, first = ""] = (await report((folder) => writePeerTables(folder, peers))).split("<section ");
+  expect(first).toMatch(/^id="delivery".*\n<figure>\n<figcaption><h3>Message latency/);
+  expect(first).toMatch(/before the first fault<.*>4.ms<.*\n.*fault 1: partition<.*>3.s</);
+});
+
+test("a run without the table of message latencies keeps the rest of the section", async () => {
+  const text = await report(async (folder) => {
+    await writePeerTables(folder, peers);
+    await rm(join(folder, "workers/0/message_latencies.parquet"));
+  });
+  expect(text).toContain("Median latency from peer to peer");
+  expect(text).not.toContain("<h3>Message latency");
+});
+
+/** Counts the lines of one color in the picture whose ID starts with `id`. */
+const linesIn = (text: string, id: string, color: string): number =>
+  (text.slice(text.indexOf(`aria-labelledby="${id}`)).split("</svg>")[0] ?? "").split(`stroke="var(--${color})"`)
+    .length - 1;
+
+test("the topology pictures draw the links between peers, not all pairs", async () => {
+  const text = await report((folder) => writePeerTables(folder, peers));
+  expect(linesIn(text, "topology", "quiet")).toBe(24);
+  // Twelve of the links cross the partition.
+  expect([linesIn(text, "ring-1", "bad"), linesIn(text, "ring-1", "quiet")]).toEqual([12, 12]);
+  const unknown = await report();
+  expect([linesIn(unknown, "topology", "quiet"), linesIn(unknown, "ring-1", "bad")]).toEqual([0, 36]);
+});
+
+test("the report draws the topology again if the links at the end differ", async () => {
+  const text = await report((folder) =>
+    writePeerTables(folder, { ...peers, cut: { ...peers.cut, toMs: peers.measureToMs } }),
+  );
+  expect(text).toMatch(/24 connections at the start.*12 connections at the end/s);
+});
+
+test("a pass states that peers lacked writes", async () => {
+  const caveat = "passed, but peers received only 3,828 of the 3,960 writes";
+  expect(await report((folder) => writePeerTables(folder, { ...peers, received: 29 }))).toContain(caveat);
+  expect(await report((folder) => writePeerTables(folder, peers))).not.toContain("received only");
 });

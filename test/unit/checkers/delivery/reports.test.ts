@@ -55,3 +55,20 @@ test("still reports the latency of the other peers if a killed peer never restar
     delivered_ratio: { problem: expect.stringContaining("did not report") },
   });
 });
+
+test("the latency of each period comes from the merged histograms of the peers that did not restart", () => {
+  const slot = (fromMs: number, us: number, count: number) => ({
+    fromMs,
+    slotMs: 1_000,
+    latency: [[us, count] as [number, number]],
+  });
+  const reports = [
+    { ...reportOf(0), timeline: [slot(2_000, 50_000, 2), slot(1_000, 1_000, 9)] },
+    { ...reportOf(1), timeline: [slot(1_000, 7_000, 1)] },
+    { ...reportOf(2), timeline: [slot(1_000, 900_000, 50)], restarted: true },
+  ];
+  expect(new PeerReports({ endpoints }, new Map(reports.entries()), []).tables().message_latencies?.rows).toEqual([
+    { from_time: new Date(1_000), seconds: 1, received: 10, p50_ms: 1, p99_ms: 7, max_ms: 7 },
+    { from_time: new Date(2_000), seconds: 1, received: 2, p50_ms: 50, p99_ms: 50, max_ms: 50 },
+  ]);
+});

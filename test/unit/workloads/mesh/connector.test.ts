@@ -55,6 +55,7 @@ class Mesh {
       restarted: false,
       written: 4,
       longestGapMs: 1_010,
+      timeline: [],
       outages: [],
       links: [],
       neighbours: others.filter((other) => Math.abs(other - ordinal) === 1).map((other) => `mesh-${other}`),
