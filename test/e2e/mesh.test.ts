@@ -130,6 +130,12 @@ describe.skipIf(!cluster.available)("a mesh", () => {
     ]);
   });
 
+  test("the latencies over time cover the same arrivals as the pairs, and show the partition", async () => {
+    const arrivals = (table: string) => scalar(`SELECT sum(received) FROM ${table}`);
+    expect(await arrivals("message_latencies")).toBe(await arrivals("pairs"));
+    expect(await scalar("SELECT max(p99_ms) FROM message_latencies")).toBeGreaterThan(1_000);
+  });
+
   test("operations fail only on the killed peer", async () => {
     expect(await scalar("SELECT count(*) FROM events WHERE outcome <> 'ok' AND endpoint <> 7")).toBe(0);
   });

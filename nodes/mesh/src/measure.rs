@@ -6,10 +6,16 @@ use std::sync::Arc;
 use serde::Serialize;
 use yrs::Any;
 
+use crate::plan::Window;
+
 /// A peer that lacks a write which was made so long ago is behind.
 const BEHIND_MS: f64 = 1000.0;
 /// Bits of a duration in µs that a histogram keeps: values are true to 0.8 %.
 const PRECISION: u32 = 7;
+/// The histograms of the timeline keep fewer bits, so that reports stay small. Their values are true to 3.2 %.
+const TIMELINE_PRECISION: u32 = 5;
+/// The maximum number of slots in the timelines of all peers together, which one driver must hold in memory.
+const SLOTS_OF_ALL_PEERS: u64 = 12_000;
 
 /// A write of another peer, as its entry says.
 #[derive(Clone, Copy, Debug)]
@@ -37,20 +43,20 @@ impl Written {
 
 /// Durations, counted in steps that grow with them.
 #[derive(Default)]
-struct Histogram(BTreeMap<u16, u32>);
+struct Histogram<const BITS: u32 = PRECISION>(BTreeMap<u16, u32>);
 
-impl Histogram {
+impl<const BITS: u32> Histogram<BITS> {
     fn add(&mut self, ms: f64) {
         let us = (ms * 1000.0).clamp(0.0, 1e15) as u64;
-        let shift = (u64::BITS - us.leading_zeros()).saturating_sub(PRECISION);
-        let step = (shift << PRECISION) as u16 | (us >> shift) as u16;
+        let shift = (u64::BITS - us.leading_zeros()).saturating_sub(BITS);
+        let step = (shift << BITS) as u16 | (us >> shift) as u16;
         *self.0.entry(step).or_default() += 1;
     }
 
     /// The middle of each step in µs, and how many durations were in it.
     fn values(&self) -> Vec<(u64, u32)> {
         let middle = |step: u16| {
-            let (shift, top) = (step >> PRECISION, u64::from(step & ((1 << PRECISION) - 1)));
+            let (shift, top) = (step >> BITS, u64::from(step & ((1 << BITS) - 1)));
             (top << shift) + (1 << shift) / 2
         };
         self.0.iter().map(|(&step, &count)| (middle(step), count)).collect()
@@ -81,8 +87,26 @@ pub struct FromWriter {
     pub latency: Vec<(u64, u32)>,
 }
 
+/// The latencies of the writes that all other peers made in one period.
+#[derive(Debug, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Slot {
+    pub from_ms: f64,
+    pub slot_ms: f64,
+    /// Pairs of microseconds and count.
+    pub latency: Vec<(u64, u32)>,
+}
+
+/// Latencies by the time of their write.
+struct Timeline {
+    from_ms: f64,
+    slot_ms: f64,
+    slots: BTreeMap<u32, Histogram<TIMELINE_PRECISION>>,
+}
+
 #[derive(Default)]
 pub struct Measurements {
+    timeline: Option<Timeline>,
     writers: HashMap<Arc<str>, Arrivals>,
     pub outages: Vec<Outage>,
     /// End of the last outage that was told.
@@ -96,9 +120,32 @@ impl Measurements {
     pub fn reset(&mut self, complete: bool) {
         self.complete = complete;
         self.outages.clear();
+        self.timeline = None;
         for arrivals in self.writers.values_mut() {
             arrivals.latency = Histogram::default();
         }
+    }
+
+    /// Divides the measured time into slots of whole seconds, unless the current plan has done so already.
+    pub fn start_timeline(&mut self, Window { from_ms, to_ms }: Window, peers: u64) {
+        let slots = (SLOTS_OF_ALL_PEERS / peers.max(1)).clamp(10, 300) as f64;
+        self.timeline.get_or_insert_with(|| Timeline {
+            from_ms,
+            slot_ms: ((to_ms - from_ms) / slots / 1000.0).ceil().max(1.0) * 1000.0,
+            slots: BTreeMap::new(),
+        });
+    }
+
+    pub fn timeline(&self) -> Vec<Slot> {
+        let Some(timeline) = &self.timeline else {
+            return Vec::new();
+        };
+        let slots = timeline.slots.iter().map(|(&index, latency)| Slot {
+            from_ms: timeline.from_ms + f64::from(index) * timeline.slot_ms,
+            slot_ms: timeline.slot_ms,
+            latency: latency.values(),
+        });
+        slots.collect()
     }
 
     /// Takes note of a write that has come now. Those before it that were overwritten on their way came with it.
@@ -121,6 +168,10 @@ impl Measurements {
         let made_ms = |before: u64| write.at_ms - before as f64 * interval_ms;
         for at_ms in (0..=missed).map(made_ms).filter(|&at_ms| counts(at_ms)) {
             arrivals.latency.add(now_ms - at_ms);
+            if let Some(timeline) = &mut self.timeline {
+                let index = ((at_ms - timeline.from_ms) / timeline.slot_ms) as u32;
+                timeline.slots.entry(index).or_default().add(now_ms - at_ms);
+            }
         }
         let from_ms = made_ms(missed);
         if now_ms - from_ms > BEHIND_MS {
@@ -185,7 +236,7 @@ mod tests {
     #[test]
     fn durations_are_true_to_a_hundredth() {
         for ms in [0.0, 0.05, 1.0, 50.0, 12_345.0, 3_600_000.0] {
-            let mut histogram = Histogram::default();
+            let mut histogram = Histogram::<PRECISION>::default();
             histogram.add(ms);
             let (us, count) = histogram.values()[0];
             assert_eq!(count, 1);
@@ -194,6 +245,24 @@ mod tests {
                 "{us} µs for {ms} ms"
             );
         }
+    }
+
+    #[test]
+    fn the_timeline_counts_a_late_write_in_the_slot_in_which_it_was_made() {
+        let mut measurements = Measurements::default();
+        let (from_ms, to_ms) = (2000.0, 62_000.0);
+        measurements.start_timeline(Window { from_ms, to_ms }, 20);
+        arrive(&mut measurements, "a", 1, 1000.0, 1010.0);
+        arrive(&mut measurements, "a", 2, 2000.0, 2010.0);
+        arrive(&mut measurements, "a", 4, 4000.0, 4050.0);
+        let slots = measurements.timeline();
+        assert_eq!(slots.len(), 3);
+        for (slot, (from_ms, ms)) in slots.iter().zip([(2000.0, 10.0), (3000.0, 1050.0), (4000.0, 50.0)]) {
+            assert_eq!((slot.from_ms, slot.slot_ms, slot.latency.len()), (from_ms, 1000.0, 1));
+            assert!((slot.latency[0].0 as f64 / 1000.0 - ms).abs() <= 0.032 * ms);
+        }
+        measurements.reset(true);
+        assert!(measurements.timeline().is_empty());
     }
 
     #[test]

@@ -169,6 +169,7 @@ impl Peer {
             written: state.writes.measured,
             longest_gap_ms: state.writes.longest_gap_ms,
             received: state.measurements.from_writers(),
+            timeline: state.measurements.timeline(),
             outages: state.measurements.outages.clone(),
             catch_ups: state.catch_ups.clone(),
             links: state.usage.links(),
@@ -324,6 +325,9 @@ impl Peer {
             if self.born_ms > plan.start_at_ms {
                 state.measurements.was_behind(self.born_ms, now_ms()); // it was started again, and has everything now
             }
+        }
+        if let Some(window) = plan.measure {
+            state.measurements.start_timeline(window, plan.peers);
         }
         self.plan.send_replace(Some(plan));
     }

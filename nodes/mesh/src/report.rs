@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 
-use crate::measure::{FromWriter, Outage};
+use crate::measure::{FromWriter, Outage, Slot};
 use crate::usage::LinkUse;
 
 /// An update that was sent to a peer over a new link, because it had been away or is a new neighbour.
@@ -29,6 +29,7 @@ pub struct Report {
     pub written: u64,
     pub longest_gap_ms: f64,
     pub received: Vec<FromWriter>,
+    pub timeline: Vec<Slot>,
     pub outages: Vec<Outage>,
     pub catch_ups: Vec<CatchUp>,
     pub links: Vec<LinkUse>,
