@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { imagesOf } from "../../../../components/images.ts";
 import type { Deployed } from "../../../../components/kubernetes/deployed.ts";
 import { planDeployment } from "../../../../components/plan.ts";
@@ -29,6 +29,16 @@ test("a Keramik Network without `ipfs` uses ceramic-one if the cluster can pull 
   expect(await ipfsOf(experiment, false)).toBe("kubo");
   expect(imagesOf(experiment, false)).not.toContain("ceramic-one");
   expect(warnings.map(({ rule }) => rule).join("\n")).toMatch(/ceramic-one.*if the cluster can pull images.*kubo/);
+});
+
+test("a deployment warns if kubo is a substitute for ceramic-one", async () => {
+  // Without an engine, Pulumi logs to the console.
+  const warn = vi.spyOn(console, "warn").mockImplementation(() => {});
+  onTestFinished(() => warn.mockRestore());
+  await ipfsOf(load().experiment, true);
+  expect(warn.mock.calls.join()).not.toContain("instead of");
+  await ipfsOf(load().experiment, false);
+  expect(warn.mock.calls.join()).toContain("The network runs kubo instead of ceramic-one.");
 });
 
 test("IPFS block scenarios and networks with any kubo peers always use kubo, and event sync scenarios always use ceramic-one", async () => {
