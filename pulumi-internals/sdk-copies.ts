@@ -18,6 +18,6 @@ export function requireOneSdk(from: string = import.meta.filename): void {
   throw new EnvironmentError(
     `The project has two copies of @pulumi/pulumi, which cannot deploy together: Orrery loads ${describe(own)}, ` +
       `and @pulumi/kubernetes loads ${describe(other)}.`,
-    "Run `npm install @pulumi/pulumi@3` and `npm dedupe`, so that both use one copy.",
+    "Run `npm install @pulumi/pulumi@latest` and `npm dedupe`, so that both use one copy.",
   );
 }
