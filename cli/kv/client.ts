@@ -47,7 +47,17 @@ const logSchema = z.object({
   compactedIndex: z.int(),
   appliedIndex: z.int(),
   digest: z.string(),
-  entries: z.array(z.object({ index: z.int(), operation: z.string(), key: z.string(), proposal: z.string() })),
+  entries: z.array(
+    z.object({
+      index: z.int(),
+      operation: z.string(),
+      key: z.string(),
+      proposal: z.string(),
+      /** The start of a written value, percent-encoded. Earlier images report neither this field nor the size. */
+      value: z.string().optional(),
+      valueSize: z.int().optional(),
+    }),
+  ),
 });
 const statusSchema = z.object({
   role: z.string(),

@@ -133,15 +133,35 @@ function statusText(members: readonly MemberStatus[]): string {
  * effect.
  */
 function logText({ member, compactedIndex, appliedIndex, digest, entries }: MemberLog): string {
-  const lines = entries.map(({ index, operation, key, proposal }, place) => {
+  const lines = entries.map((entry, place) => {
+    const { index, proposal } = entry;
     const by = podOf(Number.parseInt(proposal, 10) - 1);
     const isCopy = entries.slice(0, place).some((before) => before.proposal === proposal);
-    const what = `${operation} ${decodeURIComponent(key)}`.padEnd(20);
+    const what = entryText(entry).padEnd(20);
     return `${String(index).padStart(6)}  ${what}  by ${by}${isCopy ? ", duplicate, ignored" : ""}`;
   });
   const trimmed = compactedIndex === 0 ? [] : [`entries 1 to ${compactedIndex} are compacted; their effects are kept`];
   return [`${member}:`, ...trimmed, ...lines, `digest of all ${appliedIndex}: ${digest.slice(0, 16)}`].join("\n");
 }
+
+/** Formats a log entry like the command that wrote it. Keys and values may be any bytes. */
+function entryText({ operation, key, value, valueSize = 0 }: MemberLog["entries"][number]): string {
+  const textOf = (bytes: Buffer) => {
+    const text = bytes.toString();
+    return /^[^\s"\p{Cc}]+$/u.test(text) ? text : JSON.stringify(text);
+  };
+  const command = key === "" ? operation : `${operation} ${textOf(percentDecoded(key))}`;
+  if (value === undefined) return command;
+  const start = percentDecoded(value);
+  return `${command} ${textOf(start)}${start.length < valueSize ? `… (${valueSize} bytes)` : ""}`;
+}
+
+/** Unlike `decodeURIComponent`, this accepts bytes that are not UTF-8, such as a value that is cut inside a character. */
+const percentDecoded = (text: string): Buffer =>
+  Buffer.from(
+    text.replaceAll(/%([\da-f]{2})/gi, (_, hex: string) => String.fromCharCode(Number.parseInt(hex, 16))),
+    "latin1",
+  );
 
 /** Executes one command, entered at the prompt or passed as command-line arguments. */
 export async function executeKvCommand(

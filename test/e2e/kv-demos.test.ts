@@ -121,6 +121,8 @@ describe.skipIf(!cluster.available)("the demos of the key-value store", () => {
   test("a fourth server that joins has the data written earlier", async () => {
     const { stdout, stderr } = await orrery(["kv", name], env, "reconfigure 4\nget a 8004");
     expect(stdout, stderr).toBe("the members are kv-0, kv-1, kv-2, kv-3\n3\n");
+    await untilReady(4);
+    expect((await orrery(["status", file()], env)).stdout).toContain("4 of 4 members are ready");
   });
 });
 
@@ -128,7 +130,7 @@ describe.skipIf(!cluster.available)("the demos of the key-value store", () => {
 function normalize(line: string): string {
   if (/^(no member is available: kv-|kv-\d: no majority confirmed a leader)/.test(line)) return "no majority answers";
   // The length of a member's log depends on whether the member lagged, and duplicate entries shift later indexes.
-  if (/^ *\d+ {2}(put|delete) \w+ +by kv-\d(, duplicate, ignored)?$/.test(line)) return "entries";
+  if (/^ *\d+ {2}(put \w+ \w+|delete \w+) +by kv-\d(, duplicate, ignored)?$/.test(line)) return "entries";
   if (/^entries 1 to \d+ are compacted; their effects are kept$/.test(line)) return "entries";
   return line
     .replace(/by kv-\d/, "by a member")

@@ -136,6 +136,22 @@ fn concurrent_writes_end_in_the_same_order_everywhere() {
 }
 
 #[test]
+fn the_log_shows_the_start_of_each_value() {
+    let cluster = Cluster::start(BINARY, 3, &[]);
+    let client = Client::new(&cluster);
+    client.must_put(0, "short", b"a b");
+    client.must_put(0, "long", &[b'x'; 100]);
+    cluster.wait_equal(&[0, 1, 2]);
+    let log = client.json(1, "/debug/log");
+    let entries = log["entries"].as_array().unwrap();
+    for (key, value, size) in [("short", "a%20b".to_owned(), 3), ("long", "x".repeat(32), 100)] {
+        let entry = entries.iter().find(|entry| entry["key"] == key).unwrap();
+        assert_eq!(entry["value"], value);
+        assert_eq!(entry["valueSize"], size);
+    }
+}
+
+#[test]
 fn the_log_is_squashed_into_snapshots() {
     let cluster = Cluster::start(BINARY, 3, &[("KV_SNAPSHOT_EVERY", "5")]);
     let client = Client::new(&cluster);

@@ -4,6 +4,7 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use bytes::Bytes;
+use percent_encoding::{NON_ALPHANUMERIC, percent_encode};
 use serde_json::json;
 
 use super::Replica;
@@ -20,6 +21,8 @@ use crate::store::{Found, Store, StoreResult};
 
 /// Values from this size on are counted while they are sent.
 const COUNTED: usize = 4 << 10;
+/// `/debug/log` shows at most this many bytes of a value.
+const LOGGED_VALUE_BYTES: usize = 32;
 
 /// Clients of this node: their open requests, and the readers of the feed.
 pub(super) struct Clients {
@@ -116,12 +119,18 @@ impl Replica {
         let to = store.applied().min(from.saturating_add(limit));
         let mut rows = Vec::new();
         while from < to {
-            // The rows lack the values, so only one piece of log is in memory at a time.
+            // The rows have only the start of each value, so only one piece of log is in memory at a time.
             let entries = store.history(from, to, self.piece)?;
             from += entries.len() as u64;
             rows.extend(entries.iter().map(|entry| {
-                let (operation, key, _) = entry.what();
-                row(entry.index + 1, operation, &key, entry.id)
+                let (operation, key, value) = entry.what();
+                let mut line = row(entry.index + 1, operation, &key, entry.id);
+                if matches!(entry.operation, Operation::Put { .. }) {
+                    let start = &value[..value.len().min(LOGGED_VALUE_BYTES)];
+                    line["value"] = json!(percent_encode(start, NON_ALPHANUMERIC).to_string());
+                    line["valueSize"] = json!(value.len());
+                }
+                line
             }));
         }
         Ok(Answer::Log(json!({

@@ -1,4 +1,7 @@
-import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { KvClient } from "../../../../cli/kv/client.ts";
 import { commandNames, executeKvCommand, helpText } from "../../../../cli/kv/commands.ts";
 import { type StubMember, startStubNetwork } from "../../../support/stubs/stub-kv.ts";
@@ -77,6 +80,31 @@ test.each([
   expect(error).toMatch(message);
   expect(error).not.toContain("\n");
   expect(members.flatMap(({ requests }) => requests)).toEqual([]);
+});
+
+test("the log shows each value, also one that is cut off, not text, or unknown to an earlier image", async () => {
+  const entries = [
+    { operation: "put", key: "a", value: "1", valueSize: 1 },
+    { operation: "put", key: "a%2Fb", value: "two%20words%1B", valueSize: 10 },
+    { operation: "put", key: "a", value: "%C3%A4%C3", valueSize: 100 },
+    { operation: "put", key: "a" },
+    { operation: "delete", key: "a" },
+  ].map((entry, place) => ({ ...entry, index: place + 1, proposal: `1.1.${place}` }));
+  const log = JSON.stringify({ compactedIndex: 0, appliedIndex: 5, digest: "d", entries });
+  const server = createServer((_, response) => response.end(log)).listen(0, "127.0.0.1");
+  onTestFinished(() => void server.close());
+  await once(server, "listening");
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const client = new KvClient(async () => [{ pod: "kv-0", url }]);
+  const context = { signal: new AbortController().signal, retryMs: 0, tell: () => {} };
+  const { text } = await executeKvCommand({ client, pods }, ["log", "8001"], context);
+  expect(text.split("\n").slice(1, -1)).toEqual([
+    "     1  put a 1               by kv-0",
+    '     2  put a/b "two words\\u001b"  by kv-0',
+    "     3  put a ä\ufffd… (100 bytes)  by kv-0",
+    "     4  put a                 by kv-0",
+    "     5  delete a              by kv-0",
+  ]);
 });
 
 test("the help text lists every command", () => {
