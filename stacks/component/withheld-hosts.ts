@@ -37,7 +37,7 @@ export function withholdHosts(
   // Plain `pulumi` does not know that a stack is a slot's, and a study can leave a copy to the user.
   const isCopy = plan.isCopy || [...deployed.values()].some((one) => hasPlaceholder(one, placeholderDomains.copy));
 
-  async function isTaken(wanted: V1Ingress, before: V1Ingress | undefined, resource: pulumi.Resource) {
+  async function isTaken(wanted: V1Ingress, before: V1Ingress | undefined, parent: pulumi.Resource | undefined) {
     const routes = routesWithoutHost(wanted);
     if (routes.length === 0 || routesWithoutHost(before ?? {}).length > 0) return false;
     const isFirstPreview = state.length === 0 && pulumi.runtime.isDryRun();
@@ -45,11 +45,12 @@ export function withholdHosts(
     if (config === undefined) return hasPlaceholder(before ?? {}, placeholderDomains.taken);
     const { listIngresses } = await import("../../targets/ingress-url.ts"); // The Kubernetes client loads slowly.
     const rival = findRival(await listIngresses(config), wanted, routes)?.metadata?.namespace;
-    if (rival !== undefined) await pulumi.log.warn(noUrlWarning(wanted.metadata?.name ?? "", rival), resource);
+    // A warning for the Ingress itself would wait for its registration, which waits for this result.
+    if (rival !== undefined) await pulumi.log.warn(noUrlWarning(wanted.metadata?.name ?? "", rival), parent);
     return rival !== undefined;
   }
 
-  return ({ type, name, props, opts, resource }) => {
+  return ({ type, name, props, opts }) => {
     if (type !== ingressType) return undefined;
     const placeholder = (host: string | undefined, domain: string) =>
       `${shortHash(`${name}/${host ?? ""}`)}.${namespace}.${domain}`;
@@ -63,7 +64,7 @@ export function withholdHosts(
         return { ...rest, rules: renamed };
       }
       const wanted = { metadata: { name: objectName, namespace, annotations }, spec: given };
-      if (!(await isTaken(wanted, deployed.get(name), resource))) return given;
+      if (!(await isTaken(wanted, deployed.get(name), opts.parent))) return given;
       const host = placeholder(undefined, placeholderDomains.taken);
       return {
         ...given,

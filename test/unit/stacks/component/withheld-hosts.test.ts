@@ -83,10 +83,13 @@ describe("an Ingress that any component creates", async () => {
   const placeholder = expect.stringMatching(/^\w+\.orrery-kv\.\w+\.invalid$/);
 
   test("gets a placeholder and a warning if another namespace also has one without a host", async () => {
-    const warnings = vi.spyOn(console, "warn").mockImplementation(() => undefined);
+    // With an engine, a warning waits until its resource is registered.
+    const warnings = vi.spyOn(pulumi.log, "warn").mockImplementation(async (_, resource) => {
+      await knownValue(resource?.urn);
+    });
     onTestFinished(() => warnings.mockRestore());
     expect(hostsOf([await deploy(withoutHost.spec, { cluster: withRival })])).toEqual([placeholder]);
-    expect(warnings.mock.calls.join()).toContain("web has no URL, because an Ingress in other also has no host");
+    expect(warnings.mock.calls[0]?.[0]).toContain("web has no URL, because an Ingress in other also has no host");
   });
 
   test.each<[string, Situation]>([
