@@ -6,11 +6,13 @@ import {
   hasRoute,
   placeholderDomains,
   routesOf,
+  routesWithoutHost,
 } from "../../components/kubernetes/ingress-hosts.ts";
 import { advisoryCheck, type Check, check } from "../../toolchain/doctor.ts";
 import { listIfAllowed, listIngresses } from "../ingress-url.ts";
 import type { GraphObject } from "./resource-requirements.ts";
 
+/** The name of the checks that warn if the controller will not serve an Ingress. */
 export const controllerCheckName = "ingress controller";
 
 /**
@@ -35,15 +37,15 @@ export async function ingressChecks(
     .filter(({ type }) => type.endsWith(":Ingress"))
     .map(({ inputs }): V1Ingress => ({ ...inputs, metadata: { ...Object(inputs.metadata), namespace } }));
   if (wanted.length === 0 || isCopy) return [];
-  return await Promise.all([hostCheck(config, wanted, namespace), controllerCheck(config, wanted)]);
+  const all = await listIngresses(config);
+  const own = all.filter(({ metadata }) => metadata?.namespace === namespace);
+  if (own.some((ingress) => hasPlaceholder(ingress, placeholderDomains.copy))) return [];
+  return [hostCheck(wanted, own, all), ...missingHostWarnings(wanted, all), await controllerCheck(config, wanted)];
 }
 
 /** A network keeps the hosts that it already serves, so that an existing conflict does not block its updates. */
-async function hostCheck(config: KubeConfig, wanted: readonly V1Ingress[], namespace: string): Promise<Check> {
-  const all = await listIngresses(config);
-  const own = all.filter(({ metadata }) => metadata?.namespace === namespace);
-  const isKeptCopy = own.some((ingress) => hasPlaceholder(ingress, placeholderDomains.copy));
-  const taken = (isKeptCopy ? [] : wanted).flatMap((ingress) =>
+function hostCheck(wanted: readonly V1Ingress[], own: readonly V1Ingress[], all: readonly V1Ingress[]): Check {
+  const taken = wanted.flatMap((ingress) =>
     routesOf(ingress)
       .filter((route) => route.host !== "" && !own.some((deployed) => hasRoute(deployed, route)))
       .flatMap((route) => {
@@ -58,6 +60,18 @@ async function hostCheck(config: KubeConfig, wanted: readonly V1Ingress[], names
     "hosts that no other namespace serves",
     "Choose another host, or remove the other Ingress or its network.",
   );
+}
+
+/** The deployment gives these Ingresses a placeholder host, and the command does not print Pulumi's own warning about that. */
+function missingHostWarnings(wanted: readonly V1Ingress[], all: readonly V1Ingress[]): Check[] {
+  return wanted.flatMap((ingress) => {
+    const rival = findRival(all, ingress, routesWithoutHost(ingress))?.metadata?.namespace;
+    if (rival === undefined) return [];
+    const name = ingress.metadata?.name;
+    const found = `${name} has no URL, because an Ingress in ${rival} also has no host`;
+    const needed = `a \`host\` for one of them, or \`orrery open ${name}\``;
+    return [advisoryCheck(controllerCheckName, false, found, needed, "Set `host` for one of them.")];
+  });
 }
 
 async function controllerCheck(config: KubeConfig, wanted: readonly V1Ingress[]): Promise<Check> {

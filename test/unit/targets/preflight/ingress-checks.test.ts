@@ -29,11 +29,16 @@ test.each([
   ["has another host", [ingressIn("other", "rpc.example.org")]],
   ["has another path", [ingressIn("other", host, { path: "/api" })]],
   ["has another class", [ingressIn("other", host, { ingressClassName: "internal" })]],
-  ["has no host, like that of the web app", [ingressIn("other")]],
   ["has a host that the network already serves", [ingressIn("other", host), ingressIn(namespace, host)]],
   ["is the original of a kept copy", [ingressIn("other", host), ingressIn(namespace, "a.b.copy.invalid")]],
 ])("the network may be deployed if the other Ingress %s", async (_, ingresses) => {
   expect(await problemsOn({ items: { ingresses } })).toEqual([]);
+});
+
+test("a second Ingress without a host causes only a warning", async () => {
+  expect(await problemsOn({ items: { ingresses: [ingressIn("other")] } })).toMatchObject([
+    { status: "warn", found: "racecourse has no URL, because an Ingress in other also has no host" },
+  ]);
 });
 
 test("a user who may list neither Ingresses nor their classes can deploy", async () => {
