@@ -40,7 +40,11 @@ export async function writeScenarioFiles(
     const timing = earlier && earlier.scale >= plan.scale ? earlier : nextTimingOf(scenario, plan, runs);
     const [merged] = readDocuments(scenario.load(timing).source, experimentFile);
     if (base === undefined || merged === undefined) throw new Error(`${experimentFile}: the experiment is empty`);
-    const document = merged.asExtensionOf(base, relative(resolve(folder), resolve(experimentFile)));
+    // Keramik's resources cannot be extended, so their scenarios are complete experiments.
+    const isExtensible = base.valueAt(["schema"]) !== undefined;
+    const document = isExtensible
+      ? merged.asExtensionOf(base, relative(resolve(folder), resolve(experimentFile)))
+      : merged.tree;
     visit(document, {
       Map: (_, mapping, parents) => {
         if (isSeq(parents.at(-1))) mapping.flow = true;

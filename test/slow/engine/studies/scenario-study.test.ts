@@ -156,6 +156,15 @@ describe("the standard scenarios", () => {
     expect((await check("cometbft", { usualGap: "9s" })).experimentWith(settings).experiment.usualGap).toBe(9_000);
   });
 
+  test("of Keramik's Network are written as complete experiments", async () => {
+    const folder = await temporaryFolder();
+    const network = "test/fixtures/keramik/small.yaml";
+    const study = await loadCheck(network, {}, { only: ["restart-all"] });
+    const [, file = ""] = await writeScenarioFiles(study, network, { folder, results: folder });
+    const { experiment } = await loadExperiment(file);
+    expect(experiment).toMatchObject({ name: "small", network: { replicas: 2 }, faults: [{ kind: "kill" }] });
+  });
+
   test("are written as files that extend the experiment and load as the same run", async () => {
     const folder = await temporaryFolder();
     const study = await check("cometbft", { "network.image": "node:2" }, { only: ["split"], scale: 2 });
