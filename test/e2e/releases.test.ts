@@ -5,6 +5,7 @@ import { afterEach, describe, expect, onTestFinished, test } from "vitest";
 import { buildImages } from "../../images/build.ts";
 import { importImages } from "../../local/cluster/index.ts";
 import { clusterPaths } from "../../local/cluster/paths.ts";
+import { coreApi } from "../../targets/kube-client.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
 import { imageTools, resolveTools } from "../../toolchain/toolchain.ts";
 import { eventually } from "../support/chains/quorum-nodes.ts";
@@ -101,6 +102,22 @@ describe.skipIf(!cluster.available).each(releasesWith("own-program"))("a user's 
     expect(await statefulSetUid("own-program")).toBe(uid);
     expect(await pulumi("stack", "output", "--json")).toBe(outputs);
     const { read } = clientOf("own-program");
+    expect(await Promise.all(keys.map((key) => read(`kept-${key}`)))).toEqual(keys.map((key) => `value-${key}`));
+  });
+});
+
+describe.skipIf(!cluster.available).each(releasesWith("gated-program"))("a Network and its runs of %s", (release) => {
+  test("`pulumi up` with the current components keeps every key, the root secret and both verdicts", async () => {
+    const folder = await temporaryFolder();
+    const pulumi = await deployReleasedProgram(release, "gated-program", folder, await redeployTarget());
+    onTestFinished(async () => void (await pulumi("destroy", "--yes", "--skip-preview", "--remove")), 600_000);
+    const rootSecret = () =>
+      coreApi(cluster.config()).readNamespacedSecret({ namespace: "orrery-gated-program", name: "root-secret" });
+    const before = [await statefulSetUid("gated-program"), (await rootSecret()).data];
+    await pulumi("up", "--yes");
+    expect([await statefulSetUid("gated-program"), (await rootSecret()).data]).toEqual(before);
+    expect(JSON.parse(await pulumi("stack", "output", "--json")).verdicts).toEqual(["pass", "fail"]);
+    const { read } = clientOf("gated-program");
     expect(await Promise.all(keys.map((key) => read(`kept-${key}`)))).toEqual(keys.map((key) => `value-${key}`));
   });
 });

@@ -6,7 +6,7 @@ import { isExtended } from "./level.ts";
 
 const folder = resolve("test/releases");
 
-export const latestRelease = "ee24e59";
+export const latestRelease = "2e940c9";
 
 /** Commits of the released versions, oldest first; `scripts/record-release.ts` records what their users have. */
 export const releases: readonly string[] = [
@@ -17,6 +17,7 @@ export const releases: readonly string[] = [
   "db042c6",
   "01a2a09",
   "50592ac",
+  "ee24e59",
   latestRelease,
 ];
 
