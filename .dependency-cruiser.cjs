@@ -77,6 +77,12 @@ module.exports = {
       to: { path: "^engine/network/pulumi/writable-stack" },
     },
     {
+      name: "only-the-list-runs-a-check",
+      severity: "error",
+      from: { pathNot: "^engine/run/check/checks\\.ts" },
+      to: { path: "^engine/run/check/(\\w+-checks|initial-data)\\.ts", pathNot: "kernel-checks" },
+    },
+    {
       name: "nodes-do-not-know-each-other",
       severity: "error",
       from: { path: "^nodes/([^/]+)/" },

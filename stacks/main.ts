@@ -3,12 +3,13 @@ import * as pulumi from "@pulumi/pulumi";
 import { registerBuiltInCheckers } from "../checkers/index.ts";
 import { findConfigFile } from "../components/config-file.ts";
 import { loadConfig } from "../components/system-package.ts";
+import { chooseTarget } from "../engine/run/prepare/target.ts";
 import { JudgedSimulation } from "../library/pulumi/simulation.ts";
 import { registerBuiltInPresets } from "../presets/index.ts";
 import { EnvironmentError } from "../schema/errors.ts";
 import { type Changes, experimentFiles, type LoadedExperiment, loadExperiment } from "../schema/load.ts";
 import { throwForPulumi } from "./component/async-component.ts";
-import { configuredNetwork } from "./program.ts";
+import { configuredNetwork, configuredSettings, ownKeys } from "./program.ts";
 
 registerBuiltInCheckers();
 registerBuiltInPresets();
@@ -42,6 +43,11 @@ async function readExperiment(): Promise<LoadedExperiment> {
 const run = config.get("run");
 const loaded = await readExperiment().catch(throwForPulumi);
 const request = await configuredNetwork(loaded).catch(throwForPulumi);
+const { images: image, options: targetOption, ...context } = configuredSettings(ownKeys);
+const checked = {
+  targetOf: () => chooseTarget({ ...context, target: config.get("target") ?? "local", image, targetOption }, false),
+  newNetworkAdvice: "use `orrery up --fresh`, which destroys the deployed experiment with all its data",
+};
 const simulation = new JudgedSimulation(
   "simulation",
   {
@@ -49,7 +55,7 @@ const simulation = new JudgedSimulation(
     requirePass: config.getBoolean("requirePass") ?? false,
     results: resolve(project, "results"),
   },
-  async () => ({ request, loaded }),
+  async () => ({ request, loaded, checked }),
 );
 
 export const { namespace, endpoints, members, readyReplicas, conductor, urls } = simulation;

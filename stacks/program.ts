@@ -29,7 +29,8 @@ export async function deployExperiment(loaded: LoadedExperiment, more: Pick<Netw
 }
 
 const clusterKeys = ["target", "context", "images", "options"];
-const ownKeys = [
+/** The further keys of the stacks that the command manages. */
+export const ownKeys = [
   "experiment",
   "set",
   "rootSecret",

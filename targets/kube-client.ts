@@ -6,6 +6,8 @@ import {
   AuthorizationV1Api,
   CoreV1Api,
   KubeConfig,
+  type KubernetesObject,
+  KubernetesObjectApi,
   type RequestContext,
   type V1ResourceAttributes,
   VersionApi,
@@ -152,6 +154,14 @@ function toClusterError(config: KubeConfig, error: unknown): EnvironmentError {
     "Start it, or select another context with --context.",
     { cause: error },
   );
+}
+
+/** Returns true if an object still exists, and has not been deleted and created again. */
+export async function objectExists(config: KubeConfig, { apiVersion = "", kind = "", metadata }: KubernetesObject) {
+  const { name = "", namespace, uid } = metadata ?? {};
+  const header = { apiVersion, kind, metadata: { name, ...(namespace !== undefined && { namespace }) } };
+  const found = await withClusterErrors(config, () => ifFound(KubernetesObjectApi.makeApiClient(config).read(header)));
+  return found !== undefined && found.metadata?.uid === uid;
 }
 
 /** Returns the message of a Kubernetes Status, which the client provides as either an object or a string. */

@@ -79,7 +79,8 @@ async function stackLocationInState(scope?: ProviderScope): Promise<StackLocatio
   const outputsOf = (type: string) => resources.find((resource) => resource.type === type)?.outputs;
   const [namespace, access] = ["kubernetes:core/v1:Namespace", "pulumi:providers:kubernetes"].map(outputsOf);
   const { data } = stackLocationSchema.safeParse({ namespace, access });
-  return data && { stack: pulumi.getStack(), namespace: data.namespace.metadata, access: data.access };
+  const isInOwnProgram = scope !== undefined;
+  return data && { stack: pulumi.getStack(), namespace: data.namespace.metadata, access: data.access, isInOwnProgram };
 }
 
 /**

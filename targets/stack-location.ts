@@ -18,6 +18,8 @@ export interface StackLocation {
   readonly stack: string;
   readonly namespace: { readonly name: string; readonly uid: string };
   readonly access: ClusterAccess;
+  /** True for a network in a user's own program, whose stack can contain much more than the network. */
+  readonly isInOwnProgram?: boolean;
 }
 
 /**
@@ -39,10 +41,8 @@ export const isSameAccess = (one: ClusterAccess, other: ClusterAccess): boolean 
  * @throws InputError if the stack is still deployed on the other cluster
  * @throws EnvironmentError if the other cluster does not respond
  */
-export async function isPreviousDeploymentGone(
-  { stack, namespace, access }: StackLocation,
-  chosen: ClusterAccess,
-): Promise<boolean> {
+export async function isPreviousDeploymentGone(place: StackLocation, chosen: ClusterAccess): Promise<boolean> {
+  const { stack, namespace, access, isInOwnProgram } = place;
   if (isSameAccess(access, chosen)) return false;
   const here = configOf(chosen);
   if ((await namespaceUid(here, namespace.name)) === namespace.uid) return false;
@@ -50,12 +50,12 @@ export async function isPreviousDeploymentGone(
   try {
     const there = configOf(access);
     if ((await namespaceUid(there, namespace.name)) !== namespace.uid) return true;
-    throw deployedElsewhereError(stack, describeAccess(access, there), describeAccess(chosen, here));
+    throw deployedElsewhereError(place, describeAccess(access, there), describeAccess(chosen, here));
   } catch (error) {
     if (!(error instanceof EnvironmentError)) throw error;
     throw new EnvironmentError(
       `Stack ${stack} is deployed to another cluster, which cannot be queried. ${error.what}`,
-      `Restore access to that cluster. ${deleteUnreachableHint(stack)}`,
+      `Restore access to that cluster. ${isInOwnProgram ? refreshUnreachableHint : deleteUnreachableHint(stack)}`,
       { cause: error },
     );
   }
@@ -100,9 +100,13 @@ export async function requireDeletable({
 const deleteUnreachableHint = (stack: string): string =>
   `If the cluster no longer exists: PULUMI_K8S_DELETE_UNREACHABLE=true npx orrery destroy ${stack}`;
 
-function deployedElsewhereError(stack: string, there: string, here: string): InputError {
+const refreshUnreachableHint = "If the cluster no longer exists: PULUMI_K8S_DELETE_UNREACHABLE=true pulumi refresh";
+
+function deployedElsewhereError({ stack, isInOwnProgram }: StackLocation, there: string, here: string): InputError {
   const rule = `stack ${stack} is deployed to another cluster: ${there}. You selected ${here}.`;
-  const fix = `Destroy it there first, with its data: \`orrery destroy ${stack}\`. Or keep it, and give the experiment another \`name:\` for this cluster.`;
+  const fix = isInOwnProgram
+    ? "Select the original cluster again, or use another stack for this one. To move the network without its data, first remove it from the program."
+    : `Destroy it there first, with its data: \`orrery destroy ${stack}\`. Or keep it, and give the experiment another \`name:\` for this cluster.`;
   return new InputError([{ path: "", rule, fix }]);
 }
 
@@ -124,7 +128,7 @@ export async function requireSameCluster(place: StackLocation, chosen: ClusterAc
     return;
   throw new EnvironmentError(
     `Stack ${place.stack} was deployed with ${describeAccess(place.access, before)}. Pulumi would treat ${describeAccess(chosen, now)} as another cluster and delete the deployed resources.`,
-    "Use the original context, or run `npx orrery up`, which can update the connection settings.",
+    `Use the original context${place.isInOwnProgram ? "" : ", or run `npx orrery up`, which can update the connection settings"}.`,
   );
 }
 

@@ -1,7 +1,8 @@
 import { describeDrift } from "../../engine/network/drift/find-drift.ts";
 import { openStack, stackName, withStoredOptions } from "../../engine/network/pulumi/find-stack.ts";
 import { storedSettings } from "../../engine/network/pulumi/stack-file.ts";
-import { describeData, planOnCluster } from "../../engine/run/plan/plan.ts";
+import { checkPlan } from "../../engine/run/check/checks.ts";
+import { describeData, keptNetwork, planFromScratch, planOnCluster } from "../../engine/run/plan/plan.ts";
 import { initializeStack } from "../../engine/run/prepare/stack.ts";
 import { type ChosenTarget, chooseTarget } from "../../engine/run/prepare/target.ts";
 import type { SetUpOptions } from "../../engine/run/set-up.ts";
@@ -26,6 +27,13 @@ export const command = deploymentCommand().action(async (files: string[], given:
     session.console.info(error.what); // The full plan can be shown without a cluster.
     return undefined;
   });
+  const name = stackName(loaded.experiment.name, options);
+  const { plan, data } = await (connection === undefined
+    ? planFromScratch(chosen, loaded)
+    : planOnCluster(chosen, connection, loaded, options.discardData));
+  const kept = keptNetwork(data, () => openStack(name, session));
+  const findCluster = async () => connection;
+  await checkPlan({ ...session, caller: "preview", chosen, plan, file: loaded.files[0], kept, findCluster });
   if (connection === undefined) {
     session.console.info(
       `no ${chosen.name} cluster is running: showing the full plan instead of a diff (orrery up starts one)`,
@@ -34,10 +42,8 @@ export const command = deploymentCommand().action(async (files: string[], given:
     session.console.result(planText(resources), { cluster: false, resources });
     return;
   }
-  const { data } = await planOnCluster(chosen, connection, loaded, options.discardData);
   const lines = describeData(data);
   // The settings of a deployed stack describe its network, so a preview must not change them.
-  const name = stackName(loaded.experiment.name, options);
   const existing = (await storedSettings(name)).rootSecret === undefined ? undefined : await openStack(name, session);
   const stack =
     existing && !(await existing.isEmpty()) ? existing : await initializeStack(loaded, options, session, connection);

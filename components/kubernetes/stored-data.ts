@@ -261,13 +261,13 @@ function settingChanges(field: string, before: string, after: string): DataChang
 /**
  * Returns a problem, with a reason and a fix, for every change that would lose data.
  *
- * @param discard The CLI option that discards the data
+ * @param newNetworkAdvice Says how to apply the change by starting a new network
  */
-export const dataLossProblems = (changes: readonly DataChange[], discard: string): Problem[] =>
+export const dataLossProblems = (changes: readonly DataChange[], newNetworkAdvice: string): Problem[] =>
   changes
     .filter(({ outcome }) => outcome === "lost")
     .map(({ field, before, reason }) => ({
       path: field,
       rule: reason,
-      fix: `${isOriginField(field) ? "Give the experiment another name" : `Write ${before} again`}, or use ${discard}, which destroys the deployed experiment with all its data.`,
+      fix: `${isOriginField(field) ? "Give the experiment another name" : `Write ${before} again`}, or ${newNetworkAdvice}.`,
     }));

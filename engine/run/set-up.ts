@@ -2,17 +2,16 @@
 
 import type { TargetConnection } from "../../components/cluster-target.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
-import { requireImages } from "../../targets/images.ts";
-import { describeDrift, requireAllowedDrift } from "../network/drift/find-drift.ts";
-import type { Claim } from "../network/lease.ts";
+import { describeDrift } from "../network/drift/find-drift.ts";
+import type { Claim, NetworkLease } from "../network/lease.ts";
 import { acquireNetwork } from "../network/lease.ts";
 import type { StackLocks } from "../network/locks.ts";
 import type { RunOptions, Session } from "../session.ts";
-import { requireInitialData } from "./check/initial-data.ts";
-import { requirePreflight, requireSupportedFaults } from "./check/preflight.ts";
-import { requireFreeNamespace, requireSupportedChange } from "./check/stack-checks.ts";
+import { checkOnCluster, checkPlan } from "./check/checks.ts";
+import type { Proposal } from "./check/proposal.ts";
 import { restoreAndDeploy } from "./deploy/deploy.ts";
-import { describeData, planFor, planFromScratch, planOnCluster } from "./plan/plan.ts";
+import type { PlanWithData } from "./plan/plan.ts";
+import { describeData, keptNetwork, planFor, planFromScratch, planOnCluster } from "./plan/plan.ts";
 import { findCluster } from "./prepare/find-cluster.ts";
 import { programConfig } from "./prepare/stack.ts";
 import { prepareRunningCluster, startClusterAndBuildImages } from "./prepare/target.ts";
@@ -44,43 +43,54 @@ export async function setUp(
   const { reporter, signals } = session;
   const { claim, refusal } = options;
   const { chosen, name, running } = await findCluster(loaded, options, reporter);
-  await requireSupportedFaults(chosen, running, loaded.experiment);
   const acquire = () => acquireNetwork(name, locks, session);
 
-  // Prepare and plan. If the cluster is already running, planning comes first, so that a change that loses data is
-  // rejected before the slow image builds.
-  const planOn = async (cluster: TargetConnection) => {
-    if (options.fresh === true) return await planFromScratch(chosen, loaded);
+  const planOn = async (cluster: TargetConnection | undefined) => {
+    if (cluster === undefined || options.fresh === true) return await planFromScratch(chosen, loaded);
     const ownsData = async () => claim !== undefined && (await (await acquire()).isAvailableTo(claim, cluster));
     return await planOnCluster(chosen, cluster, loaded, options.discardData ?? ownsData);
   };
-  const early = running && (await planOn(running));
-  await locks.take(name);
-  if (early?.data.outcome !== "kept") await requireInitialData(loaded, session);
-  const target = await (early === undefined
-    ? startClusterAndBuildImages(chosen, await planFor(chosen, loaded), session)
-    : prepareRunningCluster(chosen, early.plan, session));
-  const { connection } = target;
-  const { plan, data } = early ?? (await planOn(connection));
+  const propose = ({ plan, data }: PlanWithData, lease?: NetworkLease): Proposal => ({
+    ...session,
+    caller: "command",
+    chosen,
+    plan,
+    file: loaded.files[0],
+    kept: keptNetwork(data, async () => (lease ?? (await acquire())).stack),
+    findCluster: async () => running,
+  });
 
-  // Check.
-  const [network] = await Promise.all([acquire(), requirePreflight(chosen, connection, plan, reporter)]);
+  const early = await planOn(running);
+  await checkPlan(propose(early));
+  await locks.take(name);
+
+  const prepare = running === undefined ? startClusterAndBuildImages : prepareRunningCluster;
+  const target = await prepare(chosen, early.plan, session);
+  const { connection } = target;
+  const { plan, data } = running === undefined ? await planOn(connection) : early;
+
+  const network = await acquire();
   const { stack } = network;
   const presence = await stack.presence(connection);
   const isLostElsewhere = presence === "lost elsewhere";
-  const discards = data.outcome === "discarded" && !isLostElsewhere && !(await stack.isEmpty());
-  await stack.requireIdle(connection);
-  await requireFreeNamespace(stack, connection, loaded.experiment.name, isLostElsewhere);
-  if (claim && refusal && !(await network.isAvailableTo(claim, connection))) throw refusal;
-  for (const one of options.later ?? [])
-    await requirePreflight(chosen, connection, await planFor(chosen, one), reporter);
-  // The deployment would check the images too late.
-  if (!(await stack.isEmpty())) await requireImages(chosen.module, chosen.settings, plan.images);
-  if (!discards && !isLostElsewhere) await requireSupportedChange(stack, loaded.experiment);
+  const ownsNamespace = !isLostElsewhere && !(await stack.isEmpty());
+  const discards = data.outcome === "discarded" && ownsNamespace;
   const drift = discards ? [] : await stack.drift(connection);
-  if (options.drift === undefined) requireAllowedDrift(loaded.experiment.name, describeDrift(drift), options.drift);
-  if (options.drift === "allow")
-    for (const line of describeDrift(drift)) reporter.warn(`changed in the cluster: ${line}`);
+  await checkOnCluster({
+    ...propose({ plan, data }, network),
+    connection,
+    ownsNamespace,
+    hasDrivers: true,
+    later: await Promise.all((options.later ?? []).map((one) => planFor(chosen, one))),
+    command: {
+      stack,
+      isLostElsewhere,
+      drift: describeDrift(drift),
+      driftPolicy: options.drift,
+      refusal: async () =>
+        claim && refusal && !(await network.isAvailableTo(claim, connection)) ? refusal : undefined,
+    },
+  });
 
   // The stack changes only from here on.
   await stack.select(connection);

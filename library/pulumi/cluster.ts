@@ -5,11 +5,11 @@ import * as pulumi from "@pulumi/pulumi";
 import pLimit from "p-limit";
 import type { ClusterTarget, TargetConnection } from "../../components/cluster-target.ts";
 import type { DeploymentPlan } from "../../components/plan.ts";
+import type { ChosenTarget } from "../../engine/run/prepare/target.ts";
 import { chooseTarget, prepareCluster } from "../../engine/run/prepare/target.ts";
 import { unknownOutput } from "../../pulumi-internals/outputs.ts";
 import { isMocked } from "../../pulumi-internals/runtime.ts";
-import { dataRecordName, versionsOf } from "../../schema/actions/upgrades.ts";
-import { fileInputError } from "../../schema/errors.ts";
+import { versionsOf } from "../../schema/actions/upgrades.ts";
 import { pendingValue } from "../../schema/files/pending-values.ts";
 import { imagesNamedIn } from "../../schema/images/image-references.ts";
 import type { NetworkRequest } from "../../stacks/component/declare-network.ts";
@@ -23,13 +23,13 @@ import type { ProviderScope } from "../../targets/providers.ts";
 import { providerSettings } from "../../targets/providers.ts";
 import type { TargetName } from "../../targets/registry.ts";
 import { targetModule, targetNames, targetProgram } from "../../targets/registry.ts";
-import { readDeployedObjects } from "../../targets/volumes.ts";
 import { sessionFor } from "./session.ts";
 
 /** Networks share a cluster and its images. */
 const oneAtATime = pLimit(1);
 
 export interface ChosenCluster extends Pick<NetworkRequest, "traits" | "createTarget"> {
+  readonly chosen: ChosenTarget;
   /** The facts that results record. They are known once the target has been created. */
   facts(): Partial<ReadyCluster>;
 }
@@ -59,17 +59,14 @@ export async function chooseCluster(scope: ProviderScope): Promise<ChosenCluster
       const references = imagesNamedIn(versionsOf(plan.experiment)).filter((one) => !one.includes(pendingValue));
       ready = await oneAtATime(() => prepareCluster(chosen, plan, sessionFor(scope.parent), references));
     }
-    const created =
-      given === undefined ? await program.create(settings, plan.images, scope) : await targetOf(given, plan);
-    if (!isDeployed) await requireNoOtherNetwork(created, scope.namespace);
-    return created;
+    return given === undefined ? await program.create(settings, plan.images, scope) : await targetOf(given, plan);
   };
   const targetOf = async (provider: k8s.Provider, { images }: DeploymentPlan): Promise<ClusterTarget> => {
     const connection = await clusterOf({ name, provider });
     const queried = connection && { ...(await apiServerPort(connection)), ...(await logAccess(connection)) };
     return { ...traits, ...queried, provider, images: await requireImages(module, settings, images) };
   };
-  return { traits, createTarget, facts: () => ready ?? {} };
+  return { chosen, traits, createTarget, facts: () => ready ?? {} };
 }
 
 /** Recognizes a cluster on this machine by its address, because Orrery can load its images into it. */
@@ -85,16 +82,4 @@ async function targetBehind(provider: k8s.Provider): Promise<TargetName> {
     if (serverOf(found) === server) return name;
   }
   return "context";
-}
-
-/** The provider would adopt the objects of another stack's network, and later delete them. */
-async function requireNoOtherNetwork(target: ClusterTarget, namespace: string): Promise<void> {
-  const connection = await clusterOf(target);
-  const deployed = connection && (await readDeployedObjects({ config: kubeConfigOf(connection), namespace }));
-  if (deployed === undefined || !(dataRecordName in deployed.configMaps || deployed.claims.length > 0)) return;
-  throw fileInputError(
-    "name",
-    `the namespace ${namespace} holds a network that this stack did not create.`,
-    "Give the Network another `name`.",
-  );
 }

@@ -17,6 +17,8 @@ import { loaderOf, networkArguments } from "./network-inputs.ts";
 
 export interface PreparedNetwork extends DeclaredNetwork, Pick<ChosenCluster, "facts"> {
   readonly load: NetworkLoader;
+  /** Repeats the checks on the cluster for the experiment of a run, whose drivers need capacity too. */
+  checkRun(run: pulumi.Resource, experiment: Experiment): Promise<void>;
   /** Makes the runs take turns. */
   readonly inOrder: ReturnType<typeof pLimit>;
 }
@@ -28,6 +30,8 @@ interface AnnouncedRun {
 
 /** The faults and actions of each network's runs, which decide what is deployed besides the members. */
 export const announcedRuns = new WeakMap<pulumi.Resource, AnnouncedRun[]>();
+
+const ttlWarning = "`ttl` has no effect in a Network. Pulumi keeps the network until you remove it from the program.";
 
 /** Returns a resource's name in the form that Kubernetes accepts. */
 export const kebabCase = (name: string): string =>
@@ -69,20 +73,31 @@ async function declare(
   const loaded = load();
   for (const warning of loaded.warnings) await pulumi.log.warn(formatProblem(warning), parent);
   const experiment = await withAnnouncedRuns(loaded.experiment, announcedRuns.get(parent) ?? [], load, inputs);
-  const { chooseCluster } = await import("./cluster.ts"); // It loads slowly.
+  if (experiment.ttl !== undefined) await pulumi.log.warn(ttlWarning, parent);
+  // These modules load slowly.
+  const { chooseCluster } = await import("./cluster.ts");
+  const { componentChecks } = await import("./checks.ts");
   const cluster = await chooseCluster({
     name: `${name}-cluster`,
     namespace: namespaceOf(loaded.experiment.name),
     parent,
   });
+  const targetOf = async () => cluster.chosen;
   const network = await declareNetwork(parent, name, {
     ...cluster,
+    checks: componentChecks({ resource: parent, targetOf, hasDrivers: false }),
     loaded: { ...loaded, experiment },
     rootSecret: args.rootSecret === undefined ? undefined : pulumi.secret(args.rootSecret),
     dependsOn: opts.dependsOn,
     inputs,
   });
-  return { ...network, facts: cluster.facts, load, inOrder: pLimit(1) };
+  const checkRun: PreparedNetwork["checkRun"] = async (resource, ofRun) => {
+    if (!network.isCheckedOnCluster) return;
+    const plan = { ...network.plan, experiment: ofRun, changes: [] };
+    const checks = componentChecks({ resource, targetOf, hasDrivers: true });
+    await checks.onCluster({ plan, isDeployed: true, members: () => [] }, network.target);
+  };
+  return { ...network, facts: cluster.facts, load, checkRun, inOrder: pLimit(1) };
 }
 
 /** Adds the faults and actions of all runs to an experiment, so that its deployment supports them. */

@@ -88,13 +88,17 @@ async function declare(parent: pulumi.Resource, name: string, args: RunInputs): 
   requirePrepared(name, network, loaded.experiment);
   const judge = () =>
     network.inOrder(async () => {
+      await network.checkRun(parent, loaded.experiment);
       const { startAndJudge } = await import("./on-cluster.ts");
       return await startAndJudge({ ...args, resource: parent, network, loaded, facts: network.facts() });
     });
   const { checkers } = await bundleProjectCode(loaded.experiment);
   const isKnown = !inputs.hasUnknowns && !network.inputs.hasUnknowns;
   const tested = isKnown ? [loaded.experiment, checkers, revisionsOf(network), triggers] : unknownOutput();
-  return await declareVerdict({ parent, name, network, tested, judge });
+  const result = await declareVerdict({ parent, name, network, tested, judge });
+  // A preview that announces a run also checks it.
+  if (result === undefined && isKnown) await network.checkRun(parent, loaded.experiment);
+  return result;
 }
 
 /** Kubernetes counts every change of a workload, whether it comes from the experiment, a rebuilt image or a transform. */

@@ -1,4 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
+import type { ClusterTarget } from "../../components/cluster-target.ts";
+import type { DeploymentPlan } from "../../components/plan.ts";
 import type { SimulationArgs as DeclaredArgs } from "../../components/simulation.ts";
 import { simulationType } from "../../components/simulation.ts";
 import { unknownOutput } from "../../pulumi-internals/outputs.ts";
@@ -12,6 +14,7 @@ import type { DeclaredNetwork, NetworkRequest } from "../../stacks/component/dec
 import { declareNetwork } from "../../stacks/component/declare-network.ts";
 import { InputResolver } from "../../stacks/component/inputs.ts";
 import { NetworkResource } from "../../stacks/component/network-resource.ts";
+import type { CheckedComponent } from "./checks.ts";
 import type { Metrics, StoredVerdict, VerdictOptions } from "./verdict.ts";
 import { declareVerdict, requirePassed } from "./verdict.ts";
 
@@ -21,6 +24,7 @@ interface Described {
   readonly request: NetworkRequest;
   /** Absent if the source of the experiment is unknown. A run cannot be judged without it. */
   readonly loaded: LoadedExperiment | undefined;
+  readonly checked: Omit<CheckedComponent, "resource" | "hasDrivers">;
   /** True if no stack of Orrery knows the network. */
   readonly isInOwnProgram?: boolean;
 }
@@ -47,7 +51,9 @@ export class JudgedSimulation extends NetworkResource<Judged> {
     const steps: ComponentSteps<Judged> = {
       async declare(parent) {
         const described = await describe();
-        const request = { ...described.request, ...(args.run !== undefined && { run: args.run }) };
+        const { componentChecks } = await import("./checks.ts"); // It loads slowly.
+        const checks = componentChecks({ ...described.checked, resource: parent, hasDrivers: args.run !== undefined });
+        const request = { ...described.request, checks, ...(args.run !== undefined && { run: args.run }) };
         const network = { ...described, request, ...(await declareNetwork(parent, name, request)) };
         return { ...network, result: judgeConfiguredRun(parent, network, args).catch(throwForPulumi) };
       },
@@ -96,6 +102,14 @@ async function judgeConfiguredRun(
   }
 }
 
+/** Describes a program's own cluster as the target `context`, for the checks. */
+async function asContext({ images, storageClass, networkFaults }: ClusterTarget, plan: DeploymentPlan) {
+  const image = Object.fromEntries(plan.images.map((name) => [name, images(name)]));
+  const targetOption = { ...(storageClass && { storageClass }), ...(networkFaults && { networkFaults }) };
+  const { chooseTarget } = await import("../../engine/run/prepare/target.ts"); // It loads slowly.
+  return await chooseTarget({ target: "context", image, targetOption }, false);
+}
+
 /**
  * An experiment on a cluster that the program describes itself, with one run if `run` is set. `Network` and `Run` need fewer
  * arguments. `requirePass` is false by default.
@@ -117,7 +131,13 @@ export class Simulation extends JudgedSimulation {
         createTarget: async () => target,
         dependsOn: opts?.dependsOn,
       };
-      return { request, loaded, isInOwnProgram: true };
+      if (deployed.experiment.ttl !== undefined && args.expires === undefined)
+        await pulumi.log.warn("`ttl` has no effect in a Simulation, unless you also pass `expires`.", this);
+      const checked = {
+        targetOf: (plan: DeploymentPlan) => asContext(target, plan),
+        fillsVolumes: args.fillVolumes !== undefined,
+      };
+      return { request, loaded, checked, isInOwnProgram: true };
     };
     super(name, args, describe, pulumi.mergeOptions(opts, { provider: target.provider }));
   }

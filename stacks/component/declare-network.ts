@@ -16,11 +16,13 @@ import type { StateResources } from "../../pulumi-internals/stack-state.ts";
 import { resourcesInState } from "../../pulumi-internals/stack-state.ts";
 import { EnvironmentError } from "../../schema/errors.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
+import type { Endpoint } from "../../schema/run/spec.ts";
 import type { TransferOptions } from "../restore/transfer-progress.ts";
 import { sampleSecret } from "../sample.ts";
-import { prepareInitialData } from "./initial-data.ts";
+import { dataGuards } from "./data-guards.ts";
+import { volumeFiller } from "./initial-data.ts";
 import { InputResolver, inputSecretPath } from "./inputs.ts";
-import { childNamesOf, dataInState, stateOfNetwork } from "./network-state.ts";
+import { childNamesOf, dataInState, membersInState, rootSecretName, stateOfNetwork } from "./network-state.ts";
 import { clusterOf, withMutableConfigMaps } from "./provider-access.ts";
 import { planFromState, planOnVolumes } from "./stored-data.ts";
 import { withholdHosts } from "./withheld-hosts.ts";
@@ -28,7 +30,9 @@ import { withholdHosts } from "./withheld-hosts.ts";
 export interface NetworkRequest extends Omit<SimulationArgs, "experiment" | "target" | "rootSecret"> {
   readonly loaded: Pick<LoadedExperiment, "experiment" | "assumed">;
   readonly traits: TargetTraits;
-  /** It is called once the plan is known to lose no data. */
+  /** Absent only in the program of the command, which has already run the checks. */
+  readonly checks?: NetworkChecks;
+  /** It is called once the plan has passed its checks. */
   createTarget(plan: DeploymentPlan, isDeployed: boolean): Promise<ClusterTarget>;
   /** By default, a random one is generated once and kept in a Secret. */
   readonly rootSecret?: pulumi.Output<string> | undefined;
@@ -39,6 +43,20 @@ export interface NetworkRequest extends Omit<SimulationArgs, "experiment" | "tar
   readonly transfer?: TransferOptions | undefined;
 }
 
+/** The state of a network whose deployment is about to be checked. */
+export interface CheckedNetwork {
+  readonly plan: DeploymentPlan;
+  readonly isDeployed: boolean;
+  /** Returns the members as of the last update. */
+  members(): readonly Endpoint[];
+}
+
+/** The engine's checks before a deployment, which a lower layer cannot import. */
+export interface NetworkChecks {
+  ofPlan(network: CheckedNetwork): Promise<void>;
+  onCluster(network: CheckedNetwork, target: ClusterTarget): Promise<void>;
+}
+
 export type DeclaredNetwork = Awaited<ReturnType<typeof declareNetwork>>;
 
 /** @throws InputError or EnvironmentError if the experiment cannot be deployed. In that case nothing is changed. */
@@ -47,20 +65,32 @@ export async function declareNetwork(parent: pulumi.Resource, component: string,
   const stackState = await resourcesInState();
   const state = stateOfNetwork(stackState, component, namespaceOf(loaded.experiment.name));
   const { name, prefix } = childNamesOf(component, state, stackState);
-  const recorded = planFromState(loaded, traits, state, inputs.hasUnknowns);
+  const isDeployed = state.length > 0;
+  const isPreview = pulumi.runtime.isDryRun();
+  // A preview that lacks values cannot decide whether they have changed, so it leaves the checks to the update.
+  const checks = inputs.hasUnknowns && isDeployed ? undefined : request.checks;
+  const fromState = planFromState(loaded, traits, state);
+  const recorded = inputs.hasUnknowns ? { ...fromState, changes: [] } : fromState;
+  const members = () => membersInState(state, stackState);
+  await checks?.ofPlan({ plan: recorded, isDeployed, members });
   const projectCode = await bundleProjectCode(recorded.experiment);
-  const target = await request.createTarget(recorded, state.length > 0);
+  const target = await request.createTarget(recorded, isDeployed);
   const connect = async () => {
     const cluster = await clusterOf(target);
     return cluster && (await import("../../targets/kube-client.ts")).kubeConfigOf(cluster);
   };
-  const { plan, prepare } = await planOnVolumes(loaded, recorded, state.length > 0 ? connect : undefined);
-  const fillVolumes = request.fillVolumes ?? (await prepareInitialData(plan, connect, request.transfer));
-  const isPreview = pulumi.runtime.isDryRun();
+  const { plan, prepare } = await planOnVolumes(loaded, recorded, isDeployed ? connect : undefined);
+  const awaitsSecrets = isPreview && (await hasPendingResource(request.dependsOn));
+  const isFirstPreview = isPreview && !isDeployed;
+  const isCheckedOnCluster = !isFirstPreview && !awaitsSecrets;
+  if (isCheckedOnCluster) await checks?.onCluster({ plan, isDeployed, members }, target);
+
+  // The cluster changes only from here on.
   if (!isPreview) await prepare();
+  const fillVolumes = request.fillVolumes ?? volumeFiller(plan, connect, request.transfer);
 
   const children: pulumi.ResourceTransformationArgs[] = [];
-  const awaitsSecrets = isPreview && (await hasPendingResource(request.dependsOn));
+  const guardsData = request.checks === undefined ? [] : await dataGuards({ parent, state, stackState, connect });
   const ofConfigMaps = await withMutableConfigMaps(name, target.provider, parent);
   const declared = declareSimulation(parent, name, {
     deployed: { ...plan.deployed, keepsSizes: isPreview },
@@ -74,12 +104,13 @@ export async function declareNetwork(parent: pulumi.Resource, component: string,
     secretData: (path) => (path === inputSecretPath ? inputs.secretData : awaitsSecrets ? unknownOutput() : undefined),
     transformations: [
       ...ofConfigMaps,
+      ...guardsData,
       withholdHosts(plan, state, connect),
       (child) => void children.push(child),
       inputs.transformation,
     ],
   });
-  return { ...declared, name, plan, target, state, inputs, children, ofConfigMaps };
+  return { ...declared, name, plan, target, state, inputs, children, ofConfigMaps, isCheckedOnCluster };
 }
 
 /** Returns true if a preview creates or replaces one of the resources, or does not know them. */
@@ -92,19 +123,19 @@ async function hasPendingResource(dependsOn: NetworkRequest["dependsOn"] = []): 
 /** Generates a root secret for a new network, and stores it in a Secret from which later updates read it. */
 function keepRootSecret(program: Program, state: StateResources): pulumi.Output<string> {
   const value = isMocked() ? sampleSecret : storedOrNewRootSecret(state);
-  const secret = program.secret("root-secret", "root-secret", { value: pulumi.secret(value) });
+  const secret = program.secret(rootSecretName, rootSecretName, { value: pulumi.secret(value) });
   // No key may exist before the secret that it is derived from is stored.
   return pulumi.secret(secret.urn.apply(() => value));
 }
 
 function storedOrNewRootSecret(state: StateResources): string {
-  const stored = dataInState(state, "Secret", "root-secret");
+  const stored = dataInState(state, "Secret", rootSecretName);
   const hasMembers = state.some(({ type }) => type.endsWith(":StatefulSet"));
   if (stored === undefined && !hasMembers) return randomBytes(32).toString("hex");
   const value = Buffer.from(stored?.value ?? "", "base64").toString();
   if (isRootSecret(value)) return value;
   throw new EnvironmentError(
     "The stack's state lacks the root secret of the deployed network.",
-    "Pass it as `rootSecret`, or destroy the network.",
+    "Pass the secret that it was deployed with as `rootSecret`, or remove the network from the program, which deletes its data.",
   );
 }

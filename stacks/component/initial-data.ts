@@ -5,7 +5,6 @@ import * as pulumi from "@pulumi/pulumi";
 import type { DeploymentPlan } from "../../components/plan.ts";
 import { isMocked } from "../../pulumi-internals/runtime.ts";
 import { messageOf } from "../../schema/errors.ts";
-import { hasInitialData } from "../../schema/saved/layout.ts";
 import type { TransferOptions } from "../restore/transfer-progress.ts";
 
 const pulumiOptions: TransferOptions = {
@@ -13,20 +12,13 @@ const pulumiOptions: TransferOptions = {
   signal: new AbortController().signal,
 };
 
-/**
- * Verifies the initial data of a new network, and returns the function that fills the volumes of a StatefulSet.
- *
- * @throws InputError if the data cannot be used
- */
-export async function prepareInitialData(
+/** Returns the function that fills the volumes of a StatefulSet with the network's initial data. */
+export function volumeFiller(
   plan: DeploymentPlan,
   connect: () => Promise<KubeConfig | undefined>,
   options = pulumiOptions,
-): Promise<(statefulSet: object) => Promise<void>> {
-  const { network } = plan.experiment;
+): (statefulSet: object) => Promise<void> {
   if (isMocked()) return async () => undefined;
-  if (hasInitialData(network) && Object.keys(plan.known).length === 0)
-    await (await import("../restore/verify.ts")).verifyInitialData(network, options);
   return async (statefulSet) => {
     const { fillVolumes } = await import("../restore/fill-volumes.ts");
     const config = await connect();

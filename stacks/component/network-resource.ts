@@ -2,6 +2,7 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { conductorName, conductorPort } from "../../components/names.ts";
 import type { Endpoint } from "../../schema/run/spec.ts";
+import { systemOf } from "../../schema/systems/index.ts";
 import type { ComponentSteps } from "./async-component.ts";
 import { AsyncComponent } from "./async-component.ts";
 import type { DeclaredNetwork } from "./declare-network.ts";
@@ -31,7 +32,9 @@ export class NetworkResource<Data extends DeclaredNetwork = DeclaredNetwork> ext
 
   constructor(type: string, name: string, steps: ComponentSteps<Data>, opts?: pulumi.ComponentResourceOptions) {
     super(type, name, steps, opts);
-    this.publish({ namespace: this.namespace, endpoints: this.endpoints });
+    // The next update needs the members only if the system checks changes, and a large network has many.
+    const members = this.output(({ plan, members }) => systemOf(plan.experiment.network).changeProblems && members);
+    this.publish({ namespace: this.namespace, endpoints: this.endpoints, members });
   }
 }
 

@@ -1,7 +1,6 @@
 /** Plans a stack update that keeps the stored data usable. */
 
 import type { KubeConfig } from "@kubernetes/client-node";
-import * as pulumi from "@pulumi/pulumi";
 import type { TargetTraits } from "../../components/cluster-target.ts";
 import { parseDeployedObjects } from "../../components/kubernetes/deployed.ts";
 import { withDeployedClaimNames } from "../../components/kubernetes/stored-data.ts";
@@ -10,36 +9,17 @@ import type { DeploymentPlan } from "../../components/plan.ts";
 import { planDeployment } from "../../components/plan.ts";
 import type { StateResources } from "../../pulumi-internals/stack-state.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
-import type { DataChange } from "../../schema/results/preview.ts";
-import { refuseDataLoss } from "../data-loss.ts";
 
 type Loaded = Pick<LoadedExperiment, "experiment" | "assumed">;
 
-const refuse = (changes: readonly DataChange[]) =>
-  refuseDataLoss(changes, { override: `pulumi destroy --stack ${pulumi.getStack()}` });
+export const planFromState = (loaded: Loaded, traits: TargetTraits, state: StateResources): DeploymentPlan =>
+  planDeployment(loaded, traits, parseDeployedObjects(state.map(({ outputs }) => outputs)));
 
 /**
- * @param hasUnknowns True if a preview lacks values. The update then decides whether the inputs of `setup` have changed.
- * @throws InputError that lists every field whose change would lose data
- */
-export function planFromState(
-  loaded: Loaded,
-  traits: TargetTraits,
-  state: StateResources,
-  hasUnknowns: boolean,
-): DeploymentPlan {
-  const plan = planDeployment(loaded, traits, parseDeployedObjects(state.map(({ outputs }) => outputs)));
-  if (hasUnknowns) return { ...plan, changes: [] };
-  refuse(plan.changes);
-  return plan;
-}
-
-/**
- * Completes a plan with what only the cluster knows. It changes nothing itself.
+ * Completes a plan with what only the cluster knows, such as whether its volumes can grow. It changes nothing itself.
  *
  * @returns the plan, and a `prepare` function that makes volumes outlive their StatefulSets and expands those that the
  * plan enlarges
- * @throws InputError if a volume cannot grow
  */
 export async function planOnVolumes(
   loaded: Loaded,
@@ -63,9 +43,8 @@ export async function planOnVolumes(
     ? planDeployment(loaded, traits, { ...deployed, claims: (await readDeployedObjects(place)).claims })
     : recorded;
   const data = withDeployedClaimNames(plan.deployed, plan.wanted);
-  refuse(await dataChangesOnCluster(place, plan.known, data));
   return {
-    plan,
+    plan: { ...plan, changes: await dataChangesOnCluster(place, plan.known, data) },
     prepare: async () => {
       await retainVolumes(place);
       await growVolumes(place, data.volumes);

@@ -168,7 +168,7 @@ describe.skipIf(!cluster.available)("data of a deployed network", () => {
       await writeFile(file, text);
       const outcome = await plainPulumi("up", "--yes");
       expect(outcome.code).not.toBe(0);
-      expect(outcome.stdout + outcome.stderr).toMatch(/cannot be used with .* pulumi destroy --stack/);
+      expect(outcome.stdout + outcome.stderr).toMatch(/cannot be used with .* orrery up --fresh/);
       expect(await readValue()).toBe("value");
     }
     const before = await volumes();

@@ -2,12 +2,13 @@ import { AppsV1Api, PatchStrategy, setHeaderOptions } from "@kubernetes/client-n
 import type { TargetConnection } from "../../../components/cluster-target.ts";
 import { labelSelectorOf } from "../../../components/kubernetes/labels.ts";
 import { RunFailure } from "../../../schema/errors.ts";
-import { upgradedLabels } from "../../../schema/network/member-pods.ts";
+import { networkSelector, upgradedLabels } from "../../../schema/network/member-pods.ts";
 import { coreApi, kubeConfigOf, withClusterErrors } from "../../../targets/kube-client.ts";
+import type { ClusterAccess } from "../../../targets/stack-location.ts";
 import { createStuckPodFinder, watchDeletion } from "./deletion-watch.ts";
 import { clusterAccessIn } from "./deployed-location.ts";
 import { RunLock } from "./run-lock.ts";
-import { namespaceIn, namespacesToDelete } from "./stack-recovery.ts";
+import { namespacesToDelete } from "./stack-recovery.ts";
 
 /** Marks the namespace of a network that belongs to a user. */
 const keptAnnotation = "orrery.dev/kept";
@@ -30,6 +31,16 @@ export async function markAsKept(cluster: TargetConnection, name: string): Promi
   await withClusterErrors(config, () => coreApi(config).patchNamespace({ name, body }, asMergePatch));
 }
 
+/** Returns true if a pod of one of the network's StatefulSets is ready, and can therefore have stored data. */
+export async function hasReadyMembers(cluster: TargetConnection, namespace: string): Promise<boolean> {
+  const config = kubeConfigOf(cluster);
+  const api = config.makeApiClient(AppsV1Api);
+  const { items } = await withClusterErrors(config, () =>
+    api.listNamespacedStatefulSet({ namespace, labelSelector: networkSelector }),
+  );
+  return items.some(({ status }) => (status?.readyReplicas ?? 0) > 0);
+}
+
 /** Returns true if a run has changed any members in the namespace to a version other than the deployed one. */
 export async function hasUpgradedMembers(cluster: TargetConnection, namespace: string): Promise<boolean> {
   const config = kubeConfigOf(cluster);
@@ -39,12 +50,10 @@ export async function hasUpgradedMembers(cluster: TargetConnection, namespace: s
   return items.length > 0;
 }
 
-/** @throws RunFailure if another command is executing a run on the stack's network */
-export async function requireNoActiveRun(deployment: unknown, access = clusterAccessIn(deployment)): Promise<void> {
-  const namespace = namespaceIn(deployment);
-  if (access === undefined || namespace === undefined) return;
+/** @throws RunFailure if another process is executing a run on the network in a namespace */
+export async function requireNoRunIn(namespace: string, access: ClusterAccess): Promise<void> {
   try {
-    await new RunLock(coreApi(kubeConfigOf({ name: "", ...access })), namespace.name).isAbandoned();
+    await new RunLock(coreApi(kubeConfigOf({ name: "", ...access })), namespace).isAbandoned();
   } catch (error) {
     // Pulumi reports an inaccessible cluster, unless the user has chosen to forget the resources on it.
     if (error instanceof RunFailure) throw error;

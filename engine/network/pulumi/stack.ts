@@ -12,7 +12,7 @@ import { findDrift } from "../drift/find-drift.ts";
 import { restoreCheckpoint } from "./checkpoint.ts";
 import { deployedLocationIn } from "./deployed-location.ts";
 import { hasManualUpdate, hasNeverSucceeded, hasUnreadyMembers } from "./first-deployment.ts";
-import { findNamespace, hasUpgradedMembers, requireNoActiveRun } from "./namespaces.ts";
+import { findNamespace, hasReadyMembers, hasUpgradedMembers } from "./namespaces.ts";
 import { type PulumiSettings, runPulumi } from "./pulumi-command.ts";
 import { hasUnfinishedWork, recordedResourcesIn } from "./recorded-resources.ts";
 import type { StackConfig } from "./stack-file.ts";
@@ -121,14 +121,17 @@ export class ExperimentStack {
     return found?.uid === namespace.uid && !found.isTerminating ? "deployed" : "lost";
   }
 
-  /** Returns false if the cluster has no namespace of the stack, or only the remains of a failed first deployment. */
+  /** Returns false if the cluster has no namespace of the stack, or only a failed first deployment without a ready member. */
   async mayHoldData(cluster: TargetConnection): Promise<boolean> {
     const { deployment } = await this.store.read();
     const namespace = namespaceIn(deployment);
-    const found = namespace && (await findNamespace(cluster, namespace.name));
+    if (namespace === undefined) return false;
+    const found = await findNamespace(cluster, namespace.name);
     if (found === undefined || found.isTerminating) return false;
-    if (found.uid !== namespace?.uid || !hasUnreadyMembers(deployment)) return true;
-    return !hasNeverSucceeded(await this.store.latestUpdates(100));
+    if (found.uid !== namespace.uid || !hasUnreadyMembers(deployment)) return true;
+    if (!hasNeverSucceeded(await this.store.latestUpdates(100))) return true;
+    // The members may have become ready after the update had given up on them.
+    return await hasReadyMembers(cluster, namespace.name);
   }
 
   /**
@@ -145,9 +148,8 @@ export class ExperimentStack {
   }
 
   /** @throws RunFailure if plain Pulumi or a command on another machine is working on the stack */
-  async requireIdle(cluster?: TargetConnection): Promise<void> {
+  async requireUnlocked(): Promise<void> {
     requireStaleLock(this.name, await this.operations.lockHolders());
-    await requireNoActiveRun((await this.store.read()).deployment, cluster);
   }
 
   /**

@@ -11,10 +11,11 @@ import type { InterruptSignals } from "../../session.ts";
 import { removeRunObjects } from "../cluster/run-objects.ts";
 import { clusterAccessIn, deployedLocationIn } from "./deployed-location.ts";
 import { expiryAfter } from "./expiry.ts";
-import { markAsKept, requireNoActiveRun, startNamespaceDeletion, withDeletionDiagnostics } from "./namespaces.ts";
+import { markAsKept, requireNoRunIn, startNamespaceDeletion, withDeletionDiagnostics } from "./namespaces.ts";
 import { RunLock } from "./run-lock.ts";
 import { ExperimentStack } from "./stack.ts";
 import { configureStack, requireOwnStackFile, type StackConfig, storedSettings } from "./stack-file.ts";
+import { namespaceIn } from "./stack-recovery.ts";
 
 /** Changes a stack. Only a lease constructs it, and the stack need not exist yet. */
 export class WritableStack extends ExperimentStack {
@@ -115,7 +116,8 @@ export class WritableStack extends ExperimentStack {
       await this.clearState(signals);
       return;
     }
-    await requireNoActiveRun(deployment);
+    const namespace = namespaceIn(deployment);
+    if (access !== undefined && namespace !== undefined) await requireNoRunIn(namespace.name, access);
     if (await this.operations.recoverFromKill(signals)) await this.operations.refresh(signals);
     let deletion: Promise<void> | undefined;
     const onEvent = () => {

@@ -1,13 +1,10 @@
-import type { LoadedExperiment } from "../../../schema/load.ts";
 import { hasInitialData, savedNetworkOf } from "../../../schema/saved/layout.ts";
-import type { Session } from "../../session.ts";
+import type { Proposal } from "./proposal.ts";
 
 /** @throws InputError if the data that a new network starts from cannot be used */
-export async function requireInitialData(
-  { experiment: { network } }: LoadedExperiment,
-  { reporter, signals }: Session,
-): Promise<void> {
-  if (!hasInitialData(network)) return;
+export async function requireInitialData({ plan, kept, fillsVolumes, reporter, signals }: Proposal): Promise<void> {
+  const { network } = plan.experiment;
+  if (kept !== undefined || fillsVolumes || !hasInitialData(network)) return;
   const { verifyInitialData } = await import("../../../stacks/restore/verify.ts"); // It loads slowly.
   await verifyInitialData(network, { report: reporter.info, signal: signals.command });
   const manifest = savedNetworkOf(network)?.manifest;

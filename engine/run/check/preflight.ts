@@ -7,17 +7,17 @@ import { agentObjects } from "../../../components/workload/fault-agents.ts";
 import { changesLinks, changesNodes, faultsNeed, hasAgentMemberFaults } from "../../../components/workload/run-spec.ts";
 import { peakMemberCount } from "../../../schema/actions/actions.ts";
 import { versionsOf } from "../../../schema/actions/upgrades.ts";
-import { EnvironmentError } from "../../../schema/errors.ts";
 import type { Experiment } from "../../../schema/experiment.ts";
 import { tolerationsOf } from "../../../schema/placement/declared-zones.ts";
 import { systemOf } from "../../../schema/systems/index.ts";
+import { inputSecretPath } from "../../../stacks/component/inputs.ts";
 import { sampleGraph } from "../../../stacks/sample.ts";
 import { findImages } from "../../../targets/images.ts";
 import { coreApi, kubeConfigOf, withClusterErrors } from "../../../targets/kube-client.ts";
 import { capacityChecks } from "../../../targets/preflight/capacity-checks.ts";
 import { freeCapacityOf } from "../../../targets/preflight/free-capacity.ts";
-import { architectureCheckName, imageArchitectureChecks } from "../../../targets/preflight/image-architectures.ts";
-import { controllerCheckName, ingressChecks } from "../../../targets/preflight/ingress-checks.ts";
+import { imageArchitectureChecks } from "../../../targets/preflight/image-architectures.ts";
+import { ingressChecks } from "../../../targets/preflight/ingress-checks.ts";
 import { chaosMeshCheck, linkAgentCheck, memberAgentCheck } from "../../../targets/preflight/link-access.ts";
 import { nameCheck } from "../../../targets/preflight/name-check.ts";
 import { nodeChecks } from "../../../targets/preflight/node-checks.ts";
@@ -25,33 +25,42 @@ import { resourceRequirementsOf } from "../../../targets/preflight/resource-requ
 import { powerFaultCheck } from "../../../targets/preflight/volume-file-systems.ts";
 import { targetTraits } from "../../../targets/registry.ts";
 import type { Check } from "../../../toolchain/doctor.ts";
-import type { Reporter } from "../../events.ts";
 import { type ChosenTarget, defaultTarget } from "../prepare/target.ts";
-import { earlyFaultChecks, linkFaultChecks } from "./fault-support.ts";
+import type { ProposalOnCluster } from "./proposal.ts";
 
-/**
- * Runs the preflight checks for an experiment. These include comparing the resource requests of its network and drivers
- * with the cluster's free capacity.
- */
+/** Runs all preflight checks for an experiment, for `orrery doctor`. */
 export async function preflightChecks(
   chosen: ChosenTarget,
   connection: TargetConnection,
-  { experiment, traits, images: names, isCopy }: DeploymentPlan,
+  plan: DeploymentPlan,
 ): Promise<Check[]> {
-  const { images, missing } = await findImages(chosen.module, chosen.settings, names);
-  const graph = await peakGraph({ experiment, traits }, images);
-  const config = kubeConfigOf(connection);
-  const namespace = namespaceOf(experiment.name);
+  const rendered = await renderPlan({ chosen, connection, hasDrivers: true }, plan);
+  return [...(await capabilityChecks(rendered)), ...(await conflictChecks(rendered))];
+}
+
+export type RenderedPlan = Awaited<ReturnType<typeof renderPlan>>;
+
+export async function renderPlan(
+  { chosen, connection, hasDrivers }: Pick<ProposalOnCluster, "chosen" | "connection" | "hasDrivers">,
+  plan: DeploymentPlan,
+) {
+  const found = await findImages(chosen.module, chosen.settings, plan.images);
+  const graph = await peakGraph(plan, found.images, hasDrivers);
+  const namespace = namespaceOf(plan.experiment.name);
+  return { ...found, chosen, plan, graph, namespace, config: kubeConfigOf(connection) };
+}
+
+/** Checks that the cluster has the capacity, the permissions and the features that the experiment needs. */
+export async function capabilityChecks(rendered: RenderedPlan): Promise<Check[]> {
+  const { chosen, plan, graph, namespace, config, images, missing } = rendered;
+  const { experiment, traits } = plan;
   const free = await freeCapacityOf(config, [namespace, agentNamespaceOf(namespace)], tolerationsOf(experiment));
   const { items: nodes } = await withClusterErrors(config, () => coreApi(config).listNode());
   const needs = resourceRequirementsOf(graph);
-  // Images for upgrades appear only in `names`.
-  const allImages = [...new Set([...needs.images, ...names.map(images)])];
+  // Images for upgrades appear only in the plan.
+  const allImages = [...new Set([...needs.images, ...plan.images.map(images)])];
   const checks = [
     ...capacityChecks(needs, free, clusterFlags(chosen), chosen.settings.options.autoscaling === "true"),
-    await nameCheck(config, graph, experiment.name),
-    ...(await ingressChecks(config, graph, { namespace, isCopy })),
-    ...(await secretChecks(config, experiment)),
     ...(changesLinks(experiment) ? [await linkCheck(traits, config, experiment.name, images)] : []),
     ...nodeChecks(experiment, { version: free.version, nodes }),
     ...(await imageArchitectureChecks(experiment, allImages, { nodes, isLocal: chosen.module.takesImages })),
@@ -64,6 +73,15 @@ export async function preflightChecks(
   ];
   if (missing === undefined) return checks;
   return checks.map((check) => (check.name === "images" ? { ...check, found: missing.what, fix: missing.fix } : check));
+}
+
+/** Checks the experiment's objects against each other and against the objects in the cluster. */
+export async function conflictChecks({ plan, graph, config, namespace }: RenderedPlan): Promise<Check[]> {
+  return [
+    await nameCheck(config, graph, plan.experiment.name),
+    ...(await ingressChecks(config, graph, { namespace, isCopy: plan.isCopy })),
+    ...(await secretChecks(config, plan.experiment)),
+  ];
 }
 
 /** Returns the command-line options that select the same cluster in another command, each with a leading space. */
@@ -110,7 +128,8 @@ export async function doctorFaultChecks(
 export const peakGraph = (
   { experiment, traits }: Pick<DeploymentPlan, "experiment" | "traits">,
   images: ClusterTarget["images"],
-) => sampleGraph(withPeakMembers(experiment), { run: "sample", target: { ...traits, images } });
+  hasDrivers = true,
+) => sampleGraph(withPeakMembers(experiment), { ...(hasDrivers && { run: "sample" }), target: { ...traits, images } });
 
 /** Returns the experiment resized to the largest member count that it reaches during a run. */
 function withPeakMembers(experiment: Experiment): Experiment {
@@ -123,7 +142,8 @@ function withPeakMembers(experiment: Experiment): Experiment {
 /** Checks that the Secrets which a network reads exist and have the expected contents. */
 export async function secretChecks(config: KubeConfig, experiment: Experiment): Promise<Check[]> {
   const all = versionsOf(experiment).flatMap((network) => systemOf(network).secrets?.(network) ?? []);
-  const needed = [...new Map(all.map((one) => [`${one.setting} ${one.path}`, one])).values()];
+  const existing = all.filter(({ path }) => path !== inputSecretPath);
+  const needed = [...new Map(existing.map((one) => [`${one.setting} ${one.path}`, one])).values()];
   const checks = needed.map(async ({ setting, path, holds, isUsable }): Promise<Check> => {
     const [namespace = "", name = ""] = path.split("/");
     const { items } = await withClusterErrors(config, () =>
@@ -139,50 +159,4 @@ export async function secretChecks(config: KubeConfig, experiment: Experiment): 
     };
   });
   return await Promise.all(checks);
-}
-
-/**
- * Runs the preflight checks before anything is changed.
- *
- * @throws EnvironmentError that lists the failed checks
- */
-export async function requirePreflight(
-  chosen: ChosenTarget,
-  connection: TargetConnection,
-  plan: DeploymentPlan,
-  reporter: Pick<Reporter, "warn">,
-): Promise<void> {
-  const checks = await preflightChecks(chosen, connection, plan);
-  for (const { name, status, found, needed } of checks) {
-    if ([architectureCheckName, controllerCheckName].includes(name) && status === "warn")
-      reporter.warn(`${found}; needed: ${needed}`);
-  }
-  const cluster = `context "${connection.context}"`;
-  requirePassed(checks, plan.experiment, cluster);
-  const linkChecks = await linkFaultChecks(chosen, connection, plan.experiment);
-  requirePassed(linkChecks, plan.experiment, cluster);
-  for (const { name, status, found } of linkChecks) {
-    if (status === "warn") reporter.warn(`${name}: ${found}`);
-  }
-}
-
-/**
- * Rejects faults that the target does not support, before its cluster is created or an image is built.
- *
- * @throws EnvironmentError
- */
-export async function requireSupportedFaults(
-  chosen: ChosenTarget,
-  running: TargetConnection | undefined,
-  experiment: Experiment,
-): Promise<void> {
-  const cluster = running === undefined ? `target ${chosen.name}` : `context "${running.context}"`;
-  requirePassed(await earlyFaultChecks(chosen, running, experiment), experiment, cluster);
-}
-
-function requirePassed(checks: readonly Check[], { name }: Experiment, cluster: string): void {
-  const failed = checks.filter((check) => check.status === "fail");
-  if (failed.length === 0) return;
-  const lines = failed.map((check) => `${check.name}: ${check.found}; needed: ${check.needed}. ${check.fix}`);
-  throw new EnvironmentError(`${name} failed the preflight checks for ${cluster}.`, lines.join("\n  "));
 }

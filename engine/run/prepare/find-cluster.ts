@@ -29,7 +29,7 @@ export async function findCluster(loaded: LoadedExperiment, given: TargetOptions
  *
  * @throws EnvironmentError that lists every missing prerequisite
  */
-async function requirePrerequisites({ name, module, settings }: ChosenTarget): Promise<void> {
+export async function requirePrerequisites({ name, module, settings }: ChosenTarget): Promise<void> {
   if (!module.takesImages) return; // The target's cluster does not run on this machine.
   const failed = (await module.preflight(settings)).filter(({ status }) => status === "fail");
   if (failed.length === 0) return;

@@ -55,7 +55,7 @@ const stacks = await Promise.all(
     .filter((release) => existsSync(recordedPath(release, "stacks")))
     .map(async (release) => {
       // A user's own program has no experiment file to render. The suite `releases` updates its stack on a cluster.
-      const names = (await readdir(recordedPath(release, "stacks"))).filter((name) => name !== "own-program");
+      const names = (await readdir(recordedPath(release, "stacks"))).filter((name) => !name.endsWith("-program"));
       return await Promise.all(
         names.map(async (name) => {
           const { deployment } = await recorded(release, `stacks/${name}/state.json.gz`, stateSchema);

@@ -11,6 +11,7 @@ import type { PulumiOptions } from "../../../engine/network/pulumi/pulumi-comman
 import type { RunOutcome } from "../../../engine/run/judge/judge.ts";
 import type { RunContext, RunRequest } from "../../../engine/run/request.ts";
 import type { SlotPool } from "../../../engine/studies/slots/slot-pool.ts";
+import type { LoadedExperiment } from "../../../schema/load.ts";
 import type { LockOptions } from "../../../toolchain/lock.ts";
 import { connection, currentProcess, effect, SimulatedCluster } from "./simulated-cluster.ts";
 
@@ -24,7 +25,10 @@ const nothing = async () => undefined;
 const pulumi = { env: {}, pluginText: "simulated" };
 const config = { target: "local" };
 const prepare = async () => ({ connection, pulumi, config, versions: {}, networkPolicyEnforced: true });
-const plan = async () => ({ plan: { images: [] }, data: { outcome: "kept", changes: [] } });
+const plan = async (_target: unknown, _cluster: unknown, { experiment }: LoadedExperiment) => ({
+  plan: { experiment, images: [] },
+  data: { outcome: "kept", changes: [] },
+});
 
 async function judge({ run }: RunContext) {
   await effect();
@@ -83,7 +87,7 @@ export const replacements: Record<string, object> = {
     startClusterAndBuildImages: prepare,
   },
   "engine/run/plan/plan": { planFor: nothing, planOnCluster: plan },
-  "engine/run/check/preflight": { requirePreflight: nothing, requireSupportedFaults: nothing },
+  "engine/run/check/cluster-checks": { requirePreflight: nothing, requireLinkFaults: nothing },
   "engine/run/check/fault-support": { unsupportedFaults: async () => new Map() },
   "engine/run/journal/journal": {
     openJournal: async (...args: unknown[]) => ({ reporter: args.at(-1), note() {}, close() {} }),

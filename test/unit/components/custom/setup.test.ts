@@ -3,11 +3,11 @@ import { describe, expect, test } from "vitest";
 import { setupInputs } from "../../../../components/custom/setup-inputs.ts";
 import { imagesOf } from "../../../../components/images.ts";
 import { parseDeployedObjects } from "../../../../components/kubernetes/deployed.ts";
+import { dataLossProblems } from "../../../../components/kubernetes/stored-data.ts";
 import { planDeployment } from "../../../../components/plan.ts";
 import type { WrittenExperiment } from "../../../../schema/experiment.ts";
 import { defineExperiment } from "../../../../schema/load.ts";
 import { systemOf } from "../../../../schema/systems/index.ts";
-import { refuseDataLoss } from "../../../../stacks/data-loss.ts";
 import { sampleGraph } from "../../../../stacks/sample.ts";
 
 const files = {
@@ -155,11 +155,9 @@ describe("a change to a deployed network", () => {
     );
   });
 
-  test("is rejected with a hint to use --discard-data if it would lose data", async () => {
+  test("is rejected with the way back if it would lose data", async () => {
     const changes = await dataChanges({}, { replicas: 3 });
-    expect(() => refuseDataLoss(changes, { override: "--discard-data" })).toThrow(
-      /Write 2 again, or use --discard-data/,
-    );
+    expect(dataLossProblems(changes, "start again")).toMatchObject([{ fix: "Write 2 again, or start again." }]);
   });
 
   test("can add a setup without data loss only if the members have no volumes yet", async () => {

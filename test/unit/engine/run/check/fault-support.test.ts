@@ -1,13 +1,34 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { requireSupportedFaults } from "../../../../../engine/run/check/preflight.ts";
+import type { TargetConnection } from "../../../../../components/cluster-target.ts";
+import { createReporter } from "../../../../../engine/events.ts";
+import * as checks from "../../../../../engine/run/check/cluster-checks.ts";
+import { planFor } from "../../../../../engine/run/plan/plan.ts";
+import type { ChosenTarget } from "../../../../../engine/run/prepare/target.ts";
 import { chooseTarget } from "../../../../../engine/run/prepare/target.ts";
+import { sessionOf } from "../../../../../engine/session.ts";
+import type { Experiment } from "../../../../../schema/experiment.ts";
 import { loadExperiment } from "../../../../../schema/load.ts";
 import { searchOnArm } from "../../../../support/search-on-arm.ts";
 import { fakeHome } from "../../../../support/stubs/fake-pulumi.ts";
 import { stubCluster, writeKubeconfig } from "../../../../support/stubs/stub-cluster.ts";
 
 const { experiment: withPower } = await loadExperiment("examples/custom-power.yaml");
+
+async function requireSupportedFaults(
+  chosen: ChosenTarget,
+  running: TargetConnection | undefined,
+  experiment: Experiment,
+) {
+  await checks.requireSupportedFaults({
+    ...sessionOf(createReporter(() => {})),
+    caller: "command",
+    chosen,
+    plan: await planFor(chosen, { experiment }),
+    kept: undefined,
+    findCluster: async () => running,
+  });
+}
 
 test.each(["kind", "minikube"])("rejects power faults before creating a %s cluster", async (target) => {
   const chosen = await chooseTarget({ target });
