@@ -3,19 +3,17 @@
 import type { KubeConfig, KubernetesObject } from "@kubernetes/client-node";
 import { patchForceAnnotation } from "../../../components/kubernetes/deployed.ts";
 import { dataRecordName, incompatibleVersionsKey } from "../../../schema/actions/upgrades.ts";
-import { EnvironmentError, RunFailure } from "../../../schema/errors.ts";
+import { EnvironmentError } from "../../../schema/errors.ts";
 import { upgradedLabels } from "../../../schema/network/member-pods.ts";
-import type { RecordedResource } from "../../../stacks/state-difference.ts";
 import { mapLimited } from "../../../workloads/core/map-limited.ts";
 import type { DriftPolicy } from "../../session.ts";
-import type { ProxiedRequest } from "../cluster/proxied-request.ts";
-import { sendApiRequest } from "../cluster/proxied-request.ts";
-import { ServiceUnreachable } from "../cluster/retry.ts";
 import type { ChangedField } from "./changed-fields.ts";
 import { changedFields } from "./changed-fields.ts";
+import type { AppliedResource } from "./live-objects.ts";
+import { objectText, readLiveObject } from "./live-objects.ts";
 
 export interface DriftedObject {
-  readonly resource: RecordedResource;
+  readonly resource: AppliedResource;
   /** Absent if the object is missing. */
   readonly fields?: readonly ChangedField[];
 }
@@ -24,13 +22,13 @@ export interface DriftedObject {
 const uncheckedType = /:(Job|PersistentVolume|PersistentVolumeClaim|\w+Patch)$/;
 const concurrentReads = 16;
 
-export async function findDrift(config: KubeConfig, resources: readonly RecordedResource[]): Promise<DriftedObject[]> {
+export async function findDrift(config: KubeConfig, resources: readonly AppliedResource[]): Promise<DriftedObject[]> {
   const objects = resources.filter(
     ({ type, inputs, isExternal }) =>
       type.startsWith("kubernetes:") && inputs.kind && !isExternal && !uncheckedType.test(type),
   );
-  const check = async (resource: RecordedResource): Promise<DriftedObject[]> => {
-    const live = await requestObject(config, resource);
+  const check = async (resource: AppliedResource): Promise<DriftedObject[]> => {
+    const live = await readLiveObject(config, resource);
     if (live === undefined) return [{ resource }];
     const fields = changedFields(resource.inputs, live).filter(({ path }) => !isAllowed(live, path));
     return fields.length === 0 ? [] : [{ resource, fields }];
@@ -47,28 +45,6 @@ function isAllowed(
   const isScaled = path === "spec.replicas" && patchForceAnnotation in annotations;
   return isUpgraded || isScaled || (name === dataRecordName && path === `data.${incompatibleVersionsKey}`);
 }
-
-/** Sends a request for the object of a resource, and returns the object unless it is missing. `path` is a query. */
-export async function requestObject(
-  config: KubeConfig,
-  resource: RecordedResource,
-  request: ProxiedRequest = { path: "" },
-): Promise<KubernetesObject | undefined> {
-  const { apiVersion, kind, metadata } = Object(resource.outputs);
-  const plural = `${kind.toLowerCase()}s`
-    .replace(/([^aeiou])ys$/, "$1ies")
-    .replace(/sss$/, "sses")
-    .replace(/ss$/, "s");
-  const scope = metadata.namespace ? `/namespaces/${metadata.namespace}` : "";
-  const path = `/${apiVersion === "v1" ? "api" : "apis"}/${apiVersion}${scope}/${plural}/${metadata.name}${request.path}`;
-  const { status, body } = await sendApiRequest(config, objectText(resource), { ...request, path });
-  if (status < 300) return JSON.parse(body.toString());
-  if (status === 404) return undefined;
-  const Failure = status === 429 || status >= 500 ? ServiceUnreachable : RunFailure;
-  throw new Failure(`the cluster answered ${status} for ${objectText(resource)}: ${body.toString().slice(0, 400)}`);
-}
-
-const objectText = ({ outputs }: RecordedResource): string => `${outputs.kind} ${Object(outputs.metadata).name}`;
 
 /** Returns one line for each difference. It has both values, unless they are secret. */
 export const describeDrift = (drift: readonly DriftedObject[]): string[] =>

@@ -2,34 +2,22 @@
 
 import { setTimeout as delay } from "node:timers/promises";
 import { AppsV1Api, PatchStrategy } from "@kubernetes/client-node";
-import { fieldManagerField } from "../../../pulumi-internals/state-fields.ts";
 import { RunFailure } from "../../../schema/errors.ts";
 import { coreApi, ifFound } from "../../../targets/kube-client.ts";
 import type { RunPlace } from "../cluster/run-objects.ts";
 import type { DriftedObject } from "./find-drift.ts";
-import { requestObject } from "./find-drift.ts";
+import { applyAgain, patchObject } from "./live-objects.ts";
 
 const rolloutLimitMs = 600_000;
 
 /** Applies the recorded objects again, and restarts the pods that may have read a changed ConfigMap or Secret. */
 export async function restoreObjects({ config, namespace }: RunPlace, drift: readonly DriftedObject[]): Promise<void> {
   for (const { resource, fields = [] } of drift) {
-    const patch = (type: string, content: object, path = "") =>
-      requestObject(config, resource, {
-        method: "PATCH",
-        path,
-        headers: { "content-type": type },
-        body: JSON.stringify(content),
-      });
     // A removal shifts the later items of a list, so those are removed first.
     const added = fields.filter(({ planned }) => planned === undefined).toReversed();
     const removals = added.map(({ pointer }) => ({ op: "remove", path: pointer }));
-    if (removals.length > 0) await patch(PatchStrategy.JsonPatch, removals);
-    const { inputs, outputs } = resource;
-    // Members may have stored the address of a Service.
-    const { clusterIP } = Object(outputs.spec);
-    const object = clusterIP === undefined ? inputs : { ...inputs, spec: { clusterIP, ...Object(inputs.spec) } };
-    await patch(PatchStrategy.ServerSideApply, object, `?force=true&fieldManager=${outputs[fieldManagerField]}`);
+    if (removals.length > 0) await patchObject(config, resource, PatchStrategy.JsonPatch, removals);
+    await applyAgain(config, resource);
   }
   const files = drift.flatMap(({ resource: { type, inputs } }) =>
     /:(ConfigMap|Secret)$/.test(type) ? Object(inputs.metadata).name : [],
