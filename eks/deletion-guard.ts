@@ -1,26 +1,15 @@
-import { log, ResourceHook, type ResourceHookArgs } from "@pulumi/pulumi";
-import { hookRegistration } from "../pulumi-internals/runtime.ts";
+import { log, type ResourceHook, type ResourceHookArgs } from "@pulumi/pulumi";
+import { registerHook } from "../pulumi-internals/runtime.ts";
 import { requireNoVolumes } from "./aws.ts";
 
-/** The gRPC status for a method that the server does not have. */
-const unimplemented = 12;
-
-/**
- * Registers the hook that protects volumes. Returns undefined with the Pulumi that Orrery builds from source, whose
- * language host predates hooks.
- */
+/** Registers the hook that protects volumes. Returns undefined with a Pulumi that has no hooks. */
 export async function registerVolumeGuard(): Promise<ResourceHook | undefined> {
-  const hook = new ResourceHook("no-volumes-left", refuseWhileVolumesExist);
-  try {
-    await hookRegistration(hook);
-    return hook;
-  } catch (error) {
-    if (Object(error).code !== unimplemented) throw error;
+  const hook = await registerHook("no-volumes-left", refuseWhileVolumesExist);
+  if (hook === undefined)
     await log.warn(
       "This Pulumi has no resource hooks, so only `orrery eks` checks for volumes before it deletes a cluster.",
     );
-    return undefined;
-  }
+  return hook;
 }
 
 /**

@@ -29,11 +29,27 @@ export async function setLocalMocks(...args: Parameters<typeof pulumi.runtime.se
   await isSet;
 }
 
-/** Returns false for a Pulumi CLI before version 3.182, on which the registration of a hook would fail. */
-export const supportsHooks = (): boolean => runtime.getStore().supportsResourceHooks;
-
 /** Returns true in a unit test and while a program is rendered. It then has neither an engine nor a cluster. */
 export const isMocked = (): boolean => "mocks" in Object(pulumi.runtime.getMonitor());
 
-/** Waits until a hook is registered. The SDK has no public way to learn whether the registration succeeded. */
-export const hookRegistration = (hook: pulumi.ResourceHook): Promise<void> => Object(hook).__registered;
+/** The gRPC status for a method that the server does not have. */
+const unimplemented = 12;
+
+/**
+ * Registers a resource hook. The SDK has no public way to learn whether the registration succeeded.
+ *
+ * @returns undefined if the CLI (before version 3.182) or the language host has no hooks
+ */
+export async function registerHook(
+  ...args: ConstructorParameters<typeof pulumi.ResourceHook>
+): Promise<pulumi.ResourceHook | undefined> {
+  if (!runtime.getStore().supportsResourceHooks) return undefined;
+  const hook = new pulumi.ResourceHook(...args);
+  try {
+    await Object(hook).__registered;
+    return hook;
+  } catch (error) {
+    if (Object(error).code === unimplemented) return undefined;
+    throw error;
+  }
+}

@@ -54,6 +54,7 @@ async function buildKey(sources: string, build: GoBuild): Promise<string> {
   const module = join(sources, build.module);
   hash.update(JSON.stringify([build.package, build.output, build.links, linkerFlags(build)]));
   if (build.cgo !== undefined || build.tags !== undefined) hash.update(JSON.stringify([build.cgo, build.tags]));
+  if (build.edits !== undefined) hash.update(JSON.stringify(build.edits));
   const files = [join(module, "go.mod"), join(module, "go.sum")];
   for (const folder of projectSourceFolders(build)) {
     const entries = await readdir(join(sources, folder), { recursive: true, withFileTypes: true });

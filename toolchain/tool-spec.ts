@@ -77,6 +77,8 @@ export interface GoBuild {
    * `toolchain/stand-ins`.
    */
   readonly standIns?: readonly string[];
+  /** Replacements of text in the copies of those modules. Each file is named by its import path. */
+  readonly edits?: readonly { readonly file: string; readonly from: string; readonly to: string }[];
   /**
    * The folders of Orrery's sources for this build, relative to the project root. The default is the package's folder
    * if the package is part of Orrery.

@@ -162,6 +162,15 @@ export const tools = {
         module: "toolchain/language-host",
         package: "github.com/pulumi/pulumi/sdk/v3/nodejs/cmd/pulumi-language-nodejs",
         output: "pulumi-language-nodejs",
+        standIns: ["github.com/pulumi/pulumi/sdk/v3"],
+        // This old host puts a proxy between the program and the engine, which drops resource hooks and transforms.
+        edits: [
+          {
+            file: "github.com/pulumi/pulumi/sdk/v3/nodejs/cmd/pulumi-language-nodejs/main.go",
+            from: 'fmt.Sprintf("127.0.0.1:%d", handle.Port), pipes.directory()',
+            to: "req.GetMonitorAddress(), pipes.directory()",
+          },
+        ],
         ldflags: [pulumiVersionFlag],
         cpuSeconds: 6,
       },

@@ -3,7 +3,7 @@
 import type { KubeConfig } from "@kubernetes/client-node";
 import * as pulumi from "@pulumi/pulumi";
 import { knownValue } from "../../pulumi-internals/outputs.ts";
-import { isMocked, supportsHooks } from "../../pulumi-internals/runtime.ts";
+import { isMocked, registerHook } from "../../pulumi-internals/runtime.ts";
 import type { StateResources } from "../../pulumi-internals/stack-state.ts";
 import { dataRecordName } from "../../schema/actions/upgrades.ts";
 import { deployedScope, rootSecretName, scopeBelow } from "./network-state.ts";
@@ -62,12 +62,10 @@ async function guardReplacements(
         "Omit --replace, or use the provider settings that the network was deployed with.",
     );
   };
-  const canRefuse = supportsHooks() && !isMocked();
-  if (!canRefuse && !isMocked())
-    await pulumi.log.warn("Pulumi before version 3.182 cannot protect the network's data from --replace.", parent);
-  const hooks = canRefuse && {
-    beforeCreate: [new pulumi.ResourceHook(`${urn}/keep-data`, refuseIfExists, { onDryRun: true })],
-  };
+  const hook = isMocked() ? undefined : await registerHook(`${urn}/keep-data`, refuseIfExists, { onDryRun: true });
+  if (hook === undefined && !isMocked())
+    await pulumi.log.warn("This Pulumi has no resource hooks, so --replace can delete the network's data.", parent);
+  const hooks = hook && { beforeCreate: [hook] };
   return ({ type, name, props, opts }) => {
     const former = find({ type, name });
     if (!type.startsWith("kubernetes:") || former === undefined || opts.id !== undefined) return undefined;

@@ -14,7 +14,7 @@ import { backendLayout, backupSuffix } from "../../pulumi-internals/backend-layo
 import { readHistory, readSecret, readState } from "../../pulumi-internals/file-backend.ts";
 import { withKubernetesPlugin } from "../../pulumi-internals/force-new.ts";
 import { serveProgram } from "../../pulumi-internals/language-server.ts";
-import { hookRegistration, isMocked } from "../../pulumi-internals/runtime.ts";
+import { isMocked, registerHook } from "../../pulumi-internals/runtime.ts";
 import { resourcesInState } from "../../pulumi-internals/stack-state.ts";
 import { addedProviderInputs, inputsField } from "../../pulumi-internals/state-fields.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
@@ -72,9 +72,7 @@ test("a program has an engine, reads the state of its stack, and registers a hoo
       urn: "urn:pulumi:test::orrery::kubernetes:core/v1:ConfigMap::map",
       outputs: { kind: "ConfigMap" },
     });
-    const registration = hookRegistration(new pulumi.ResourceHook("hook", () => undefined));
-    expect(registration).toBeInstanceOf(Promise);
-    await registration;
+    expect(await registerHook("hook", () => undefined)).toBeInstanceOf(pulumi.ResourceHook);
     holders = await lockHolders(backend, "test");
   });
   expect(outcome.code, outcome.stdout).toBe(0);

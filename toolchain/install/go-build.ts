@@ -15,7 +15,7 @@ import { availableMemory } from "../memory.ts";
 import { runTask } from "../progress.ts";
 import { type GoBuild, linkerFlags, type ToolContext, type ToolSpec, type VersionProbe } from "../tool-spec.ts";
 import { type CompileTracker, compileTrackerFromList, stalePackagesFormat } from "./compile-progress.ts";
-import { applySubstitutes } from "./go-substitutes.ts";
+import { applyEdits, applySubstitutes } from "./go-substitutes.ts";
 
 /** A program from the Go module proxy. */
 export interface GoProgram {
@@ -245,6 +245,7 @@ async function prepareBuild(
     if (build.standIns !== undefined) {
       const folders = { from: join(context.sources, "toolchain/stand-ins"), to: join(context.home.go, "stand-ins") };
       flags.push(await applySubstitutes(build.standIns, folders, options));
+      await applyEdits(build.edits ?? [], folders.to);
     }
     const command = ["list", "-deps", ...flags, "-f", stalePackagesFormat, build.package];
     return { flags, work: await compileTrackerFromList(await run("go", command, { ...options, onLine })) };

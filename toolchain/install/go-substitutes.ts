@@ -2,6 +2,7 @@ import { existsSync } from "node:fs";
 import { cp, mkdir, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { dirname, join, relative } from "node:path";
 import { type ExecOptions, run } from "../exec.ts";
+import type { GoBuild } from "../tool-spec.ts";
 
 /** The folders for the substitute packages and the patched module copies. */
 export interface SubstituteFolders {
@@ -55,6 +56,15 @@ export async function applySubstitutes(
   await cp(join(options.cwd, "go.sum"), join(to, "go.sum"));
   await run("go", ["mod", "edit", ...replaced, goMod], options);
   return `-modfile=${goMod}`;
+}
+
+/** Replaces text in the module copies that {@link applySubstitutes} has made. */
+export async function applyEdits(edits: NonNullable<GoBuild["edits"]>, copies: string): Promise<void> {
+  for (const { file, from, to } of edits) {
+    const text = await readFile(join(copies, file), "utf8");
+    if (!text.includes(from)) throw new Error(`${file} cannot be patched, because it does not contain ${from}`);
+    await writeFile(join(copies, file), text.replace(from, to));
+  }
 }
 
 /** The module path of the Kubernetes Go client. */

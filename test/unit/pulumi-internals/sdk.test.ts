@@ -3,7 +3,7 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { expect, onTestFinished, test } from "vitest";
 import { inspectOutput, knownValue, providerSetting, unknownOutput } from "../../../pulumi-internals/outputs.ts";
-import { isMocked, supportsHooks, withLocalStorage } from "../../../pulumi-internals/runtime.ts";
+import { isMocked, registerHook, withLocalStorage } from "../../../pulumi-internals/runtime.ts";
 import { isSecret } from "../../../pulumi-internals/state-fields.ts";
 import { pendingValue, withoutOutputs } from "../../../schema/files/pending-values.ts";
 import { render, renderWith } from "../../../stacks/render.ts";
@@ -65,9 +65,8 @@ test("a program keeps its connection to the engine while it renders another one"
   expect(pulumi.runtime.getMonitor()).toBe(monitor);
 });
 
-test("the support for hooks is known", async () => {
-  expect(withLocalStorage(supportsHooks)).toBe(false);
-  await render(() => expect(supportsHooks()).toBe(true));
+test("an engine without hooks is detected", async () => {
+  expect(await withLocalStorage(() => registerHook("hook", () => undefined))).toBeUndefined();
 });
 
 test("a serialized secret has the known signature", async () => {
