@@ -70,7 +70,7 @@ describe("an Ingress that any component creates", async () => {
   }
 
   async function deploy(spec: object, { cluster, before, isCopy = false }: Situation): Promise<V1Ingress> {
-    const state = before === undefined ? [] : [{ type, name: "web", outputs: before }];
+    const state = before === undefined ? [] : [{ urn: "web", type, name: "web", outputs: before }];
     const config = cluster && (await connectToStub(cluster));
     const transformations = [withholdHosts({ experiment, isCopy }, state, async () => config)];
     const graph = await render(() => {
