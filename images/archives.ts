@@ -1,7 +1,8 @@
 import { createHash, type Hash } from "node:crypto";
 import { mkdir, readdir, rename, rm, stat, utimes } from "node:fs/promises";
 import { join } from "node:path";
-import { legacyImageName } from "../schema/images/folder-image.ts";
+import { isGoFolder } from "../schema/images/assembled-image.ts";
+import { legacyImageName, portableImageName } from "../schema/images/folder-image.ts";
 import { type Architecture, hostArchitecture, nodeArchitecture } from "../toolchain/architecture.ts";
 import { exists, ifMissing } from "../toolchain/files.ts";
 import { type OrreryHome, requireDiskSpace } from "../toolchain/home.ts";
@@ -11,7 +12,7 @@ import type { ImageArchive, ImageBuildContext } from "./archive.ts";
 import { buildFileOf, lastStageOf } from "./build-file.ts";
 import { hashContext } from "./folder.ts";
 import { partFingerprint } from "./parts.ts";
-import { type ImageName, recipeOf } from "./table.ts";
+import { type ImageName, type ImagePart, recipeOf } from "./table.ts";
 
 /** An image that has been built. */
 export interface BuiltImage extends ImageArchive {
@@ -124,7 +125,7 @@ export async function previouslyBuiltImages(home: OrreryHome, names: readonly st
  */
 function isArchiveOf(name: string, file: string): boolean {
   const found = /^(.+)-[0-9a-f]{12}\.tar$/.exec(file)?.[1];
-  return found === name || found === legacyImageName(name);
+  return found === name || found === legacyImageName(name) || found === portableImageName(name);
 }
 
 /** Returns the reference that each image will have once it is built. */
@@ -150,7 +151,8 @@ export async function describeImage(
     archive: join(home.images, `${known}-${tag}.tar`),
   });
   const former = named(legacyImageName(name));
-  return (await exists(former.archive)) ? former : named(name);
+  const keepsFormerName = legacyImageName(name) !== name && (await exists(former.archive));
+  return keepsFormerName ? former : named(portableImageName(name));
 }
 
 /**
@@ -164,12 +166,15 @@ export async function contentTag(name: ImageName, architecture = hostArchitectur
   const { context, parts } = recipeOf(name);
   if (context !== undefined) return shortDigest(hashFor(architecture).update(await hashContext(context)));
   // User files can change at any time, so this tag is not cached.
-  if (parts.some(({ kind }) => kind === "local")) return await computeTag(name, architecture);
+  if (parts.some(hasUserFiles)) return await computeTag(name, architecture);
   const key = `${name} ${architecture}`;
   const tag = tagCache.get(key) ?? computeTag(name, architecture);
   tagCache.set(key, tag);
   return await tag;
 }
+
+const hasUserFiles = (part: ImagePart): boolean =>
+  part.kind === "local" || part.kind === "connector" || (part.kind === "go" && isGoFolder(part.program));
 
 /**
  * Up to release ee24e59, these parts kept the modes that the umask gave them, so a cached image could be unreadable.
@@ -183,8 +188,17 @@ async function computeTag(name: ImageName, architecture: Architecture): Promise<
   if (spec.parts.some(({ kind }) => partsWithHostModes.has(kind))) hash.update("readable");
   if (spec.base !== undefined) hash.update(await contentTag(spec.base, architecture));
   hash.update(await buildFileOf(name, architecture)).update(await lastStageOf(name));
-  for (const part of spec.parts) hash.update(`\0${part.to}\0${await partFingerprint(part)}`);
+  for (const part of spec.parts) hash.update(`\0${part.to}\0${await fingerprintOf(part)}`);
   return shortDigest(hash);
+}
+
+/** The image of a connector module contains the parts of the driver, which are too large to hash for every tag. */
+const driverFingerprints = new Map<ImagePart, Promise<string>>();
+
+function fingerprintOf(part: ImagePart): Promise<string> {
+  const fingerprint = driverFingerprints.get(part) ?? partFingerprint(part);
+  if (recipeOf("driver").parts.includes(part)) driverFingerprints.set(part, fingerprint);
+  return fingerprint;
 }
 
 const hashFor = (architecture: Architecture): Hash => createHash("sha256").update(nodeArchitecture(architecture));

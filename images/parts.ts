@@ -209,8 +209,10 @@ function isPackageFile(top: string, path: string): boolean {
 /**
  * Returns a SHA-256 hash of the names, modes and contents of a file or of a folder's copied files, or `none` if the
  * path does not exist.
+ *
+ * @param includes Selects the entries of folders by their names
  */
-export async function hashTree(path: string): Promise<string> {
+export async function hashTree(path: string, includes = isCopiedToImage): Promise<string> {
   const hash = createHash("sha256");
   const info = await ifMissing(stat(path), undefined);
   if (info === undefined) return "none";
@@ -219,10 +221,11 @@ export async function hashTree(path: string): Promise<string> {
     await pipeline(createReadStream(path), hash, { end: false });
     return hash.digest("hex");
   }
-  const entries = (await readdir(path, { withFileTypes: true })).filter(({ name }) => isCopiedToImage(name));
+  if (!info.isDirectory()) return "special file";
+  const entries = (await readdir(path, { withFileTypes: true })).filter(({ name }) => includes(name));
   for (const entry of entries.sort((a, b) => (a.name < b.name ? -1 : 1))) {
     if (entry.isSymbolicLink()) hash.update(`${entry.name}\0link ${await readlink(join(path, entry.name))}\0`);
-    else hash.update(`${entry.name}\0${await hashTree(join(path, entry.name))}\0`);
+    else hash.update(`${entry.name}\0${await hashTree(join(path, entry.name), includes)}\0`);
   }
   return hash.digest("hex");
 }

@@ -1,6 +1,6 @@
 /** Collects the facts about a scenario's run that its card shows, so that the card does not need the run folder. */
 import { assemblyOf } from "../../schema/images/assembled-image.ts";
-import { folderOf, isFolderImage, repoRelativePath } from "../../schema/images/folder-image.ts";
+import { folderOf, imageNameBehind, isFolderImage, repoRelativePath } from "../../schema/images/folder-image.ts";
 import { isPackagesImage, packagesIn } from "../../schema/images/packages-image.ts";
 import { withoutGroupPods } from "../../schema/network/groups.ts";
 import type { Summary } from "../../schema/results/summary.ts";
@@ -33,7 +33,7 @@ export function scenarioDetailsOf(summary: Summary, spec: RunSpec): ScenarioDeta
 /** Names an image by its sources if Orrery built it, and otherwise by its reference. */
 function programText(reference: string, digest: string): string {
   const builtName = /([^/:]+):[^/:]+$/.exec(reference)?.[1] ?? "";
-  const name = sourcesOf(builtName).join(" + ") || reference.replace(/@sha256:.*/, "");
+  const name = sourcesOf(imageNameBehind(builtName)).join(" + ") || reference.replace(/@sha256:.*/, "");
   return `${name} (${digest.replace(/(?<=sha256:.{12}).*/, "")})`;
 }
 

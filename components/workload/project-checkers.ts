@@ -80,6 +80,10 @@ export async function registerChecker(module: URL): Promise<void> {
   modules.set(data.name, file);
 }
 
+/** Returns the modules of the user-defined checkers that apply to an experiment, by checker name. */
+export const checkerModulesOf = ({ network }: Experiment): [name: string, file: string][] =>
+  [...modules].filter(([name]) => addedCheckersOf(systemOf(network)).some((checker) => checker.name === name));
+
 /**
  * Bundles the user-defined checkers that record observations in an experiment.
  *

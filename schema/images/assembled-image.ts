@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { basename, resolve } from "node:path";
 import { z } from "zod";
-import { imageNameSlug, repoRelativePath } from "./folder-image.ts";
+import { imageNameSlug, nameOfSources } from "./folder-image.ts";
 import { type PackagesImage, packagesImage } from "./packages-image.ts";
 
 const packageName = z.string().regex(/^[a-z0-9]+([.-][a-z0-9]+)*$/, {
@@ -133,21 +133,22 @@ export function assembledImage(assembly: Assembly): AssembledImage | PackagesIma
     .map((path) => [path, resolve(files[path] ?? "")] as const);
   if (packages !== undefined && (pull ?? go ?? npm ?? conda ?? sources[0]) === undefined)
     return packagesImage(packages);
-  const identity: unknown[] = [
-    pull,
-    folder === undefined ? go : repoRelativePath(folder),
-    packages?.toSorted(),
-    sources.map(([path, from]) => [path, repoRelativePath(from)]),
-  ];
-  if (conda !== undefined) identity.push(conda.toSorted());
-  if (npm !== undefined) identity.push({ npm });
-  if (cgo) identity.push({ cgo });
   const npmName = npm?.map((one) => splitNpmPackage(one).name).find((one) => one !== "node") ?? npm?.[0];
   const otherName = sources[0]?.[0] ?? npmName ?? conda?.[0]?.split("=")[0] ?? packages?.[0] ?? "";
   const [program] = [go ?? []].flat();
   const word = imageNameSlug(program === undefined ? otherName : goProgramName(program));
-  const name =
-    `custom__${word}-${createHash("sha256").update(JSON.stringify(identity)).digest("hex").slice(0, 8)}` as const;
+  const name = nameOfSources((pathOf) => {
+    const identity: unknown[] = [
+      pull,
+      folder === undefined ? go : pathOf(folder),
+      packages?.toSorted(),
+      sources.map(([path, from]) => [path, pathOf(from)]),
+    ];
+    if (conda !== undefined) identity.push(conda.toSorted());
+    if (npm !== undefined) identity.push({ npm });
+    if (cgo) identity.push({ cgo });
+    return `custom__${word}-${createHash("sha256").update(JSON.stringify(identity)).digest("hex").slice(0, 8)}` as const;
+  });
   assemblies.set(name, { ...assembly, ...(folder !== undefined && { go }), files: Object.fromEntries(sources) });
   return name;
 }

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
-import { existsSync } from "node:fs";
-import { basename, dirname, join, relative, resolve } from "node:path";
+import { existsSync, statSync } from "node:fs";
+import { basename, dirname, isAbsolute, join, relative, resolve } from "node:path";
 
 /** The name of an image that is built from a user's folder with a Dockerfile: `folder__node-1f3a`. */
 export type FolderImage = `folder__${string}`;
@@ -13,9 +13,37 @@ const folders = new Map<string, string>();
  */
 export function folderImage(path: string): FolderImage {
   const folder = resolve(path);
-  const name = nameOf(repoRelativePath(folder));
+  const name = nameOfSources((pathOf) => nameOf(pathOf(folder)));
   folders.set(name, folder);
   return name;
+}
+
+const portableNames = new Map<string, string>();
+
+/** Returns the name that `derive` makes from the paths of an image's sources, and registers its portable name. */
+export function nameOfSources<Name extends string>(derive: (pathOf: (path: string) => string) => Name): Name {
+  const name = derive(repoRelativePath);
+  portableNames.set(name, derive(portablePath));
+  return name;
+}
+
+/**
+ * Returns the name that an image has in references. Outside a Git repository, the image's own name depends on where
+ * the project is, and this one does not. Several images can then share it, and only their tags distinguish them.
+ */
+export const portableImageName = (name: string): string => portableNames.get(name) ?? name;
+
+/** Reverses {@link portableImageName}, unless several images share the portable name. */
+export function imageNameBehind(portable: string): string {
+  const [name, ...others] = [...portableNames.keys()].filter((one) => portableNames.get(one) === portable);
+  return name === undefined || others.length > 0 ? portable : name;
+}
+
+/** Outside a repository, even the name of a folder is omitted, because the folder may be the project itself. */
+function portablePath(path: string): string {
+  const inRepository = repoRelativePath(path);
+  if (!isAbsolute(inRepository)) return inRepository;
+  return existsSync(path) && statSync(path).isDirectory() ? "" : basename(path);
 }
 
 /** Returns the image name that releases up to December 2026 used, which was derived from the folder's absolute path. */

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { resolve } from "node:path";
 import type { AssembledImage } from "./assembled-image.ts";
-import { imageNameSlug, repoRelativePath } from "./folder-image.ts";
+import { imageNameSlug, nameOfSources } from "./folder-image.ts";
 
 /** A connector module and the files that it reads, by their absolute paths. */
 export interface ModuleSources {
@@ -20,9 +20,11 @@ const modules = new Map<string, ModuleSources>();
 /** Registers a connector module and returns the name of its image. The name is the same in every checkout. */
 export function moduleImage(module: string, files: readonly string[]): AssembledImage {
   const sources = { module: resolve(module), files: files.map((file) => resolve(file)) };
-  const identity = JSON.stringify([sources.module, ...sources.files].map(repoRelativePath));
-  const hash = createHash("sha256").update(identity).digest("hex").slice(0, 8);
-  const name = `custom__${imageNameSlug(module)}-${hash}` as const;
+  const name = nameOfSources((pathOf) => {
+    const identity = JSON.stringify([sources.module, ...sources.files].map(pathOf));
+    const hash = createHash("sha256").update(identity).digest("hex").slice(0, 8);
+    return `custom__${imageNameSlug(module)}-${hash}` as const;
+  });
   modules.set(name, sources);
   return name;
 }

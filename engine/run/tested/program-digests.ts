@@ -1,0 +1,127 @@
+/** Identifies the programs and the initial data of an experiment by their content, so that no result is credited to another build. */
+
+import { hash } from "node:crypto";
+import { readFileSync } from "node:fs";
+import { basename } from "node:path";
+import { bundleProjectCode } from "../../../components/systems.ts";
+import { checkerModulesOf } from "../../../components/workload/project-checkers.ts";
+import { contentTag } from "../../../images/archives.ts";
+import { hashTree } from "../../../images/parts.ts";
+import { imageOverrideOf } from "../../../images/source.ts";
+import { isImageName, upstreamImage } from "../../../images/table.ts";
+import { InputError } from "../../../schema/errors.ts";
+import type { Experiment } from "../../../schema/experiment.ts";
+import { bundleModule } from "../../../schema/files/bundled-module.ts";
+import { writtenPathOf } from "../../../schema/files/included-files.ts";
+import { pendingValue } from "../../../schema/files/pending-values.ts";
+import { checkerFile } from "../../../schema/run/spec.ts";
+import { layoutOf, savedNetworkOf } from "../../../schema/saved/layout.ts";
+import { presetIn } from "../../../schema/systems/custom-preset.ts";
+import { targetTraits } from "../../../targets/registry.ts";
+import { imageId } from "../../../toolchain/docker-engine.ts";
+import type { ChosenTarget } from "../prepare/target.ts";
+import { imageUsesOf } from "./image-uses.ts";
+
+/** Digests by a name that fits in a sentence, such as `image driver`. */
+export type ProgramDigests = Readonly<Record<string, string>>;
+
+interface Program {
+  /** Names the program by its place in the experiment, which is the same on every machine. */
+  readonly role: string;
+  /** Names the program by where it comes from. The experiments of a study can have different programs in one role. */
+  readonly source: string;
+  readonly digest: string;
+}
+
+/**
+ * Returns the digests of everything that an experiment names but does not contain. A file that is included with
+ * `!file`, and a reference with a digest, are part of the experiment. Builds nothing and needs no stack.
+ *
+ * @throws InputError if a file of an image cannot be read
+ */
+export async function digestsOf(experiment: Experiment, chosen: ChosenTarget): Promise<ProgramDigests> {
+  return Object.fromEntries((await programsOf(experiment, chosen)).map(({ role, digest }) => [role, digest]));
+}
+
+/** Returns the programs behind {@link digestsOf}. */
+export async function programsOf(experiment: Experiment, chosen: ChosenTarget): Promise<Program[]> {
+  return [
+    ...(await imagesOf(experiment, chosen)),
+    ...(await initialDataOf(experiment)),
+    ...(await projectCodeOf(experiment)),
+  ];
+}
+
+async function imagesOf(experiment: Experiment, { name, module, settings }: ChosenTarget): Promise<Program[]> {
+  const { pullsImages } = await targetTraits(name, settings.options);
+  // The driver image contains the built-in connectors and checkers.
+  const uses = imageUsesOf(experiment, pullsImages).set("driver", { name: "driver" });
+  const programs: Program[] = [];
+  for (const [place, use] of uses) {
+    const role = `image ${place}`;
+    const reference = "name" in use ? imageOverrideOf(settings.images, use.name) : use.reference;
+    if ("name" in use)
+      programs.push({ role, source: `image ${use.name}`, digest: reference ?? (await imageDigest(use.name)) });
+    if (reference === undefined || reference.includes("@") || reference.includes(pendingValue)) continue;
+    // Nodes in Docker receive the image that Docker has under a tag, and `docker build` moves that tag.
+    const id = module.takesImages && pullsImages ? await imageId(reference) : undefined;
+    if (id !== undefined)
+      programs.push({ role: `${role} in Docker`, source: `image ${reference} in Docker`, digest: id });
+  }
+  return programs;
+}
+
+async function imageDigest(name: string): Promise<string> {
+  const published = upstreamImage(name);
+  if (!isImageName(name)) return published ?? name;
+  return await contentTag(name).catch((error: unknown) => {
+    // An image that is pulled does not need the files of its substitute.
+    if (error instanceof InputError && published !== undefined) return published;
+    throw error;
+  });
+}
+
+async function initialDataOf({ network }: Experiment): Promise<Program[]> {
+  const saved = savedNetworkOf(network);
+  if (saved !== undefined)
+    return [{ role: "saved network", source: `saved network ${basename(saved.path)}`, digest: saved.id }];
+  const programs: Program[] = [];
+  for (const { section, source, pods } of layoutOf(network)?.volumes ?? []) {
+    if (source === undefined) continue;
+    const paths = Array.from({ length: pods }, (_, ordinal) => source.replaceAll("{ordinal}", String(ordinal)));
+    for (const [ordinal, path] of [...new Set(paths)].entries()) {
+      programs.push({
+        role: `data ${ordinal} of ${section}.volume.from`,
+        source: `data in ${writtenPathOf(source).replaceAll("{ordinal}", String(ordinal))}`,
+        digest: await hashTree(path, () => true),
+      });
+    }
+  }
+  return programs;
+}
+
+async function projectCodeOf(experiment: Experiment): Promise<Program[]> {
+  const { network } = experiment;
+  const { connector, checkers } = await bundleProjectCode(experiment, { rereads: true });
+  const preset = presetIn(network);
+  const sources: (readonly [name: string, code: string | undefined])[] = [
+    [`connector of ${network.system}`, connector],
+    [`driver of the preset ${preset?.name}`, preset?.driverCode?.()],
+    // A checker that only judges is not sent to the drivers, but it decides the verdict too.
+    ...checkerModulesOf(experiment).map(
+      ([name, file]) => [`checker ${checkerFile(name)}`, checkers[checkerFile(name)] ?? judgeCodeOf(file)] as const,
+    ),
+  ];
+  return sources.flatMap(([name, code]) =>
+    code === undefined ? [] : { role: name, source: name, digest: hash("sha256", code) },
+  );
+}
+
+/** A checker that runs only on this machine may import what cannot be bundled, such as a native add-on. */
+function judgeCodeOf(file: string): string {
+  try {
+    return bundleModule(file);
+  } catch {
+    return readFileSync(file, "utf8");
+  }
+}
