@@ -243,6 +243,8 @@ export const suites = {
 
   /** The tests of the Rust and Go programs that take longest to compile. */
   native: { level: "all", include: integration("native/large-programs"), covers: ["nodes/{kv,dht}", "toolchain/cmd"] },
+  /** The detection and restoration of changes made by hand, on an API server without nodes. */
+  drift: { level: "all", include: integration("drift"), covers: ["engine/network/drift"] },
   /** Node programs and checkers as local processes, against other implementations. */
   interop: {
     level: "all",

@@ -12,6 +12,8 @@ type KvSection = Extract<Experiment["network"], { system: "kv" }>;
 export const groupName = "replica";
 /** The name of the members' StatefulSet and headless Service. Member n is the pod `kv-<n>`. */
 export const setName = "kv";
+/** The ConfigMap in which the conductor records the current membership. */
+export const membershipRecordName = `${setName}-config`;
 export const httpPort = 8080;
 export const peerPort = 7000;
 
@@ -23,7 +25,7 @@ export function kvScalingInfo(namespace: string): Resizable {
     const host = `${pod}.${setName}.${namespace}.svc.cluster.local`; // This DNS name survives rescheduling.
     return { group: groupName, ordinal, pod, url: `http://${host}:${httpPort}` };
   });
-  return { system: "kv", set: setName, record: `${setName}-config`, least, most: maxMemberCount, endpoints };
+  return { system: "kv", set: setName, record: membershipRecordName, least, most: maxMemberCount, endpoints };
 }
 
 const peersSchema = z.object({

@@ -13,7 +13,8 @@ import type { RunPlace } from "../../engine/network/cluster/run-objects.ts";
 import { removeRunObjects } from "../../engine/network/cluster/run-objects.ts";
 import type { DriftedObject } from "../../engine/network/drift/find-drift.ts";
 import { describeDrift, findDrift, requireAllowedDrift } from "../../engine/network/drift/find-drift.ts";
-import { restoreObjects, waitForRollouts } from "../../engine/network/drift/restore.ts";
+import { restoreObjects } from "../../engine/network/drift/restore.ts";
+import { waitForRollouts } from "../../engine/network/drift/rollouts.ts";
 import { hasUpgradedMembers } from "../../engine/network/pulumi/namespaces.ts";
 import { textRedactor } from "../../engine/run/collect/redact.ts";
 import { withStartupWatch } from "../../engine/run/deploy/deploy.ts";
@@ -87,7 +88,7 @@ export async function describeForSaving({ resource, network, loaded }: Component
 export async function startAndJudge(inputs: ComponentRun) {
   const { network, drift } = inputs;
   const request = await contextOf(inputs, newRunId(new Date()));
-  const { results, loaded, run, reporter, signals } = request;
+  const { results, loaded, run, reporter } = request;
   const place = placeOf(request);
   const host: RunHost = {
     rootSecret: async () => String(await knownValue(network.rootSecret)),
@@ -95,8 +96,8 @@ export async function startAndJudge(inputs: ComponentRun) {
     async prepare() {
       await removeRunObjects(place);
       if (drift === "restore") {
-        await restoreObjects(place, await driftOf(network, place));
-        await waitForRollouts(place, signals.command);
+        await restoreObjects(place, await driftOf(network, place), request);
+        await waitForRollouts(place, request);
       }
       const objects = await knownValue(workloadObjects(network.workloadOf(loaded.experiment, run)));
       return { objects: objects ?? [], followsSuccess: false };

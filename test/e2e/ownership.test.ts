@@ -4,9 +4,11 @@ import { join, resolve } from "node:path";
 import { AppsV1Api } from "@kubernetes/client-node";
 import { describe, expect, test } from "vitest";
 import { namespaceOf } from "../../components/names.ts";
-import { waitForRollouts } from "../../engine/network/drift/restore.ts";
+import { createReporter } from "../../engine/events.ts";
+import { waitForRollouts } from "../../engine/network/drift/rollouts.ts";
 import { storedSettings } from "../../engine/network/pulumi/stack-file.ts";
 import { strategicMerge } from "../../engine/save/volume-reader.ts";
+import { sessionOf } from "../../engine/session.ts";
 import { coreApi } from "../../targets/kube-client.ts";
 import { orrery } from "../support/cli.ts";
 import { cluster } from "../support/cluster.ts";
@@ -28,16 +30,25 @@ describe.skipIf(!cluster.available)("a deployed network", () => {
     const core = coreApi(cluster.config());
     await succeed("up", ...args());
     await shell("echo kept > /data/mine");
-    const setVariable = async (variable: string, value: string) => {
-      const body = {
-        spec: { template: { spec: { containers: [{ name: "member", env: [{ name: variable, value }] }] } } },
-      };
+    const changeContainers = async (...containers: object[]) => {
+      const body = { spec: { template: { spec: { containers } } } };
       await cluster
         .config()
         .makeApiClient(AppsV1Api)
         .patchNamespacedStatefulSet({ ...member, body }, strategicMerge);
-      await waitForRollouts({ config: cluster.config(), ...member }, AbortSignal.timeout(120_000));
+      await waitForRollouts(
+        { config: cluster.config(), ...member },
+        sessionOf(
+          createReporter(() => undefined),
+          AbortSignal.timeout(120_000),
+        ),
+      );
     };
+    const setVariable = (variable: string, value: string) =>
+      changeContainers({ name: "member", env: [{ name: variable, value }] });
+    const readContainers = async () =>
+      (await core.readNamespacedPod({ ...member, name: "member-0" })).spec?.containers ?? [];
+    const deployed = await readContainers();
 
     await setVariable("EXTRA", "1");
     const allowed = await run("--drift", "allow");
@@ -45,6 +56,12 @@ describe.skipIf(!cluster.available)("a deployed network", () => {
     expect(await succeed("report", name, "--results", folder)).toMatch(/differed\s+from\s+the\s+experiment.*EXTRA/s);
 
     await setVariable("NOTE", "other");
+    const { image, securityContext, resources } = deployed.find((one) => one.name === "member") ?? {};
+    const idle = "import signal, sys; signal.signal(signal.SIGTERM, lambda *_: sys.exit()); signal.pause()";
+    await changeContainers(
+      { name: "member", livenessProbe: { exec: { command: ["python3", "-c", "pass"] }, timeoutSeconds: 30 } },
+      { name: "sidecar", image, securityContext, resources, command: ["python3", "-c", idle] },
+    );
     await core.deleteNamespacedService(member);
     const settings = await storedSettings(`${name}-local`);
     const refused = await command("run", ...args("seed=7"), "--results", folder);
@@ -52,11 +69,16 @@ describe.skipIf(!cluster.available)("a deployed network", () => {
     for (const text of [refused.stderr, await succeed("preview", ...args("seed=7"))]) {
       expect(text).toContain('env[NOTE].value is "other" (planned: "planned")');
       expect(text).toContain("Service member is missing");
+      expect(text).toContain("containers[sidecar] is {");
+      expect(text).toContain("containers[member].livenessProbe");
     }
     expect(await storedSettings(`${name}-local`)).toEqual(settings);
 
     expectVerdict(await run("--drift", "restore"), "pass");
     expect(await shell("cat /data/mine")).toBe("kept\n");
+    expect((await readContainers()).map(({ name, livenessProbe }) => ({ name, livenessProbe }))).toEqual(
+      deployed.map(({ name, livenessProbe }) => ({ name, livenessProbe })),
+    );
     const variables = await succeed(
       "exec",
       "-e",

@@ -1,8 +1,10 @@
 /**
  * Compares a live object with what Pulumi has applied. Kubernetes records who has set each field. Defaults and admission
- * controllers leave a field with Pulumi, and any later edit takes it away, so only the fields that it has lost are compared.
+ * controllers leave a field with Pulumi or with nobody, so only the fields that Pulumi has lost or that another manager
+ * has added are compared.
  */
 
+import { isDeepStrictEqual } from "node:util";
 import type { KubernetesObject } from "@kubernetes/client-node";
 
 export interface ChangedField {
@@ -15,7 +17,7 @@ export interface ChangedField {
 }
 
 /** A tree of fields in the notation of `managedFields`. */
-interface FieldSet {
+export interface FieldSet {
   readonly [key: string]: FieldSet;
 }
 
@@ -25,14 +27,17 @@ interface Field extends ChangedField {
   readonly foreign: readonly FieldSet[];
 }
 
-/** These settings change a program even if the plan omits them. */
-const programSetting = /ontainers\[[^\]]+\]\.(command|args|envFrom|env|resources)\b/;
+/** The entries of these maps are independent of each other, so each added entry is a change of its own. */
+const mapPath = /\.(metadata|annotations|labels|data|binaryData)$/;
 const identityPath = /^\.(apiVersion|kind|status|metadata\.(name|namespace))$/;
 
 export function changedFields(planned: object, live: KubernetesObject): ChangedField[] {
   const setsOf = (isOwn: boolean) =>
     (live.metadata?.managedFields ?? [])
-      .filter(({ manager = "" }) => manager.startsWith("pulumi-kubernetes") === isOwn)
+      .filter(
+        ({ manager = "" }) =>
+          manager !== "kube-controller-manager" && manager.startsWith("pulumi-kubernetes") === isOwn,
+      )
       .map(({ fieldsV1 = {} }) => fieldsV1 as FieldSet);
   return compare({ path: "", pointer: "", planned, live, own: setsOf(true), foreign: setsOf(false) });
 }
@@ -40,13 +45,32 @@ export function changedFields(planned: object, live: KubernetesObject): ChangedF
 function compare(field: Field): ChangedField[] {
   const { path, pointer, planned, live, own, foreign } = field;
   const changed = [{ path: path.slice(1), pointer, planned, live }];
-  if (identityPath.test(path) || own.some(isEmpty) || (isEmpty(planned) && isEmpty(live))) return [];
-  if (planned === undefined) return own.length === 0 && foreign.length > 0 && programSetting.test(path) ? changed : [];
+  const hasForeignParts = !foreign.every(isEmpty);
+  if (identityPath.test(path) || (own.some(isEmpty) && !hasForeignParts)) return [];
+  if (planned === undefined) {
+    if (foreign.length === 0 || live === undefined || (typeof live === "object" && isEmpty(live))) return [];
+    const isShared = typeof live === "object" && (own.length > 0 || mapPath.test(path));
+    return isShared ? compare({ ...field, planned: Array.isArray(live) ? [] : {} }) : changed;
+  }
+  if (isEmpty(planned) && isEmpty(live)) return [];
+  // Some lists and maps, such as the rules of a NetworkPolicy, have one manager for their whole content.
+  if (own.length === 0 && foreign.length > 0 && !hasForeignParts)
+    return isDeepStrictEqual(planned, live) ? [] : changed;
   if (typeof planned !== "object" || typeof live !== "object") return planned === live ? [] : changed;
   if (!Array.isArray(planned) || !Array.isArray(live)) return propertiesOf(field).flatMap(compare);
   if (planned.every(keyOf)) return itemsOf(field, planned, live).flatMap(compare);
   const differs = (item: unknown, index: number) => compare({ ...field, planned: item, live: live[index] }).length > 0;
   return planned.length !== live.length || planned.some(differs) ? changed : [];
+}
+
+/** Returns the JSON patch that undoes the changes. It is one request, because a part of it may leave an invalid object. */
+export function undoingPatch(fields: readonly ChangedField[]): object[] {
+  // A removal shifts the later items of a list, so those are changed first.
+  return fields
+    .toSorted((one, other) => other.pointer.localeCompare(one.pointer, "en", { numeric: true }))
+    .map(({ pointer: path, planned: value }) =>
+      value === undefined ? { op: "remove", path } : { op: "add", path, value },
+    );
 }
 
 /** Kubernetes omits many empty values. */
@@ -82,7 +106,7 @@ function itemsOf(
       );
     return {
       path: `${path}[${key}]`,
-      pointer: `${pointer}/${live.findIndex(isItem)}`,
+      pointer: `${pointer}/${live.some(isItem) ? live.findIndex(isItem) : "-"}`,
       planned: planned.find(isItem),
       live: live.find(isItem),
       own: own.flatMap(below),

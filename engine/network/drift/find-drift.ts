@@ -1,16 +1,15 @@
 /** Finds the changes that were made by hand to the objects of a stack. See docs/decisions/0051-drift.md. */
 
+import { isDeepStrictEqual } from "node:util";
 import type { KubeConfig, KubernetesObject } from "@kubernetes/client-node";
-import { patchForceAnnotation } from "../../../components/kubernetes/deployed.ts";
-import { dataRecordName, incompatibleVersionsKey } from "../../../schema/actions/upgrades.ts";
 import { EnvironmentError } from "../../../schema/errors.ts";
-import { upgradedLabels } from "../../../schema/network/member-pods.ts";
 import { mapLimited } from "../../../workloads/core/map-limited.ts";
 import type { DriftPolicy } from "../../session.ts";
+import { expectedObject, isAllowedAddition, isUpgraded } from "./allowed-changes.ts";
 import type { ChangedField } from "./changed-fields.ts";
-import { changedFields } from "./changed-fields.ts";
+import { changedFields, undoingPatch } from "./changed-fields.ts";
 import type { AppliedResource } from "./live-objects.ts";
-import { objectText, readLiveObject } from "./live-objects.ts";
+import { objectText, readLiveObject, tryPatch } from "./live-objects.ts";
 
 export interface DriftedObject {
   readonly resource: AppliedResource;
@@ -30,20 +29,30 @@ export async function findDrift(config: KubeConfig, resources: readonly AppliedR
   const check = async (resource: AppliedResource): Promise<DriftedObject[]> => {
     const live = await readLiveObject(config, resource);
     if (live === undefined) return [{ resource }];
-    const fields = changedFields(resource.inputs, live).filter(({ path }) => !isAllowed(live, path));
+    const fields = isUpgraded(live) ? [] : await driftedFields(config, resource, live);
     return fields.length === 0 ? [] : [{ resource, fields }];
   };
   return (await mapLimited(objects, check, concurrentReads)).flat();
 }
 
-/** Returns true for the changes of the conductor, and for the scaling of a network that supports it. */
-function isAllowed(
-  { metadata: { name, labels = {}, annotations = {} } = {} }: KubernetesObject,
-  path: string,
-): boolean {
-  const isUpgraded = Object.entries(upgradedLabels).every(([label, value]) => labels[label] === value);
-  const isScaled = path === "spec.replicas" && patchForceAnnotation in annotations;
-  return isUpgraded || isScaled || (name === dataRecordName && path === `data.${incompatibleVersionsKey}`);
+/**
+ * Whoever edits an object also becomes the manager of the defaults that the edit causes. A dry run therefore confirms each
+ * difference: it does not count if the cluster would give the field the same value again.
+ */
+export async function driftedFields(
+  config: KubeConfig,
+  resource: AppliedResource,
+  live: KubernetesObject,
+): Promise<ChangedField[]> {
+  const expected = expectedObject(resource, live);
+  const fields = changedFields(expected, live).filter((field) => !isAllowedAddition(resource, field));
+  const undone = fields.length === 0 ? undefined : await tryPatch(config, resource, undoingPatch(fields));
+  if (undone === undefined) return fields;
+  const { managedFields = [] } = live.metadata ?? {};
+  const remaining = changedFields(expected, { ...undone, metadata: { ...undone.metadata, managedFields } });
+  return fields.filter(
+    ({ path, live }) => !remaining.some((one) => one.path === path && isDeepStrictEqual(one.live, live)),
+  );
 }
 
 /** Returns one line for each difference. It has both values, unless they are secret. */

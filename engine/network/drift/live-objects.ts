@@ -1,6 +1,6 @@
 /** Reads and changes the objects that Pulumi has applied, without Pulumi. */
 
-import type { KubeConfig, KubernetesObject } from "@kubernetes/client-node";
+import type { KubeConfig, KubernetesObject, V1ManagedFieldsEntry } from "@kubernetes/client-node";
 import { PatchStrategy } from "@kubernetes/client-node";
 import { fieldManagerField, fieldManagerPrefix } from "../../../pulumi-internals/state-fields.ts";
 import { RunFailure } from "../../../schema/errors.ts";
@@ -8,6 +8,7 @@ import type { RecordedResource } from "../../../stacks/state-difference.ts";
 import type { ProxiedRequest } from "../cluster/proxied-request.ts";
 import { sendApiRequest } from "../cluster/proxied-request.ts";
 import { ServiceUnreachable } from "../cluster/retry.ts";
+import type { FieldSet } from "./changed-fields.ts";
 
 /** A resource with the inputs that Pulumi has applied. Only an object that Pulumi has named needs its outputs. */
 export type AppliedResource = Pick<RecordedResource, "type" | "inputs"> &
@@ -25,21 +26,54 @@ export const objectText = (resource: AppliedResource): string =>
 export const readLiveObject = (config: KubeConfig, resource: AppliedResource) =>
   requestObject(config, resource, { path: "" });
 
-/** Applies the inputs of a resource again, as Pulumi's field manager, so that the next update has no conflict. */
-export async function applyAgain(config: KubeConfig, resource: AppliedResource): Promise<void> {
-  const { inputs, outputs } = resource;
+/** The conductor upgrades members under this name. At its next update, the plugin adopts the fields of such updates. */
+const adoptedManager = "pulumi-kubernetes";
+
+/** Applies a JSON patch. The defaults that it causes count as Pulumi's. */
+export const patchFields = (config: KubeConfig, resource: AppliedResource, patch: object[], query = "") =>
+  patchObject(config, resource, PatchStrategy.JsonPatch, patch, `?fieldManager=${adoptedManager}${query}`);
+
+/** Returns the object as a JSON patch would leave it, or undefined if the cluster would refuse the patch. */
+export const tryPatch = (config: KubeConfig, resource: AppliedResource, patch: object[]) =>
+  patchFields(config, resource, patch, "&dryRun=All").catch((error: unknown) => {
+    if (error instanceof ServiceUnreachable || !(error instanceof RunFailure)) throw error;
+    return undefined;
+  });
+
+/** Applies an object as the plugin does in an update, which also removes the fields that the conductor has added. */
+export async function applyAsPulumi(config: KubeConfig, resource: AppliedResource, object: object): Promise<void> {
+  const { outputs } = resource;
   const live = await readLiveObject(config, resource);
-  const manager = outputs?.[fieldManagerField] ?? managerOf(live) ?? managerOf(outputs) ?? "pulumi-kubernetes";
-  // Members may have stored the address of a Service.
-  const { clusterIP } = Object(outputs?.spec);
-  const object = clusterIP === undefined ? inputs : { ...inputs, spec: { clusterIP, ...Object(inputs.spec) } };
-  await patchObject(config, resource, PatchStrategy.ServerSideApply, object, `?force=true&fieldManager=${manager}`);
+  const manager = String(outputs?.[fieldManagerField] ?? managerOf(live) ?? managerOf(outputs) ?? adoptedManager);
+  const handOver = async (current: KubernetesObject | undefined, operation: "Apply" | "Update") => {
+    const entries = current?.metadata?.managedFields ?? [];
+    const own = entries.filter((entry) => entry.manager === manager || entry.manager === adoptedManager);
+    if (own.every((entry) => entry.manager === manager && entry.operation === operation)) return;
+    const merged: V1ManagedFieldsEntry = {
+      ...own[0],
+      manager,
+      operation,
+      fieldsV1: unionOf(own.map(({ fieldsV1 }) => Object(fieldsV1))),
+    };
+    const managedFields = [merged, ...entries.filter((entry) => !own.includes(entry))];
+    await patchObject(config, resource, PatchStrategy.MergePatch, { metadata: { managedFields } });
+  };
+  await handOver(live, "Apply");
+  const query = `?force=true&fieldManager=${manager}`;
+  const applied = await patchObject(config, resource, PatchStrategy.ServerSideApply, object, query);
+  // The plugin's name for a deleted object is unknown, and it would conflict with fields that another name has applied.
+  if (manager === adoptedManager) await handOver(applied, "Update");
 }
 
 const managerOf = (object: KubernetesObject | undefined): string | undefined =>
   object?.metadata?.managedFields?.find(({ manager }) => manager?.startsWith(fieldManagerPrefix))?.manager;
 
-export const patchObject = (config: KubeConfig, resource: AppliedResource, type: string, patch: object, query = "") =>
+const unionOf = (sets: readonly FieldSet[]): FieldSet =>
+  Object.fromEntries(
+    [...new Set(sets.flatMap(Object.keys))].map((key) => [key, unionOf(sets.flatMap((set) => set[key] ?? []))]),
+  );
+
+const patchObject = (config: KubeConfig, resource: AppliedResource, type: string, patch: object, query = "") =>
   requestObject(config, resource, {
     method: "PATCH",
     path: query,

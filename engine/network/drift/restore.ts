@@ -1,56 +1,97 @@
-/** Undoes the changes that were made by hand. No volume is touched. */
+/** Undoes the changes that were made by hand, and the upgrades of earlier runs. No volume is touched. */
 
-import { setTimeout as delay } from "node:timers/promises";
-import { AppsV1Api, PatchStrategy } from "@kubernetes/client-node";
-import { RunFailure } from "../../../schema/errors.ts";
+import type { V1Pod } from "@kubernetes/client-node";
+import { dataChangesOf, dataLossProblems } from "../../../components/kubernetes/stored-data.ts";
+import { dataRecordName, incompatibleVersionsKey, versionText } from "../../../schema/actions/upgrades.ts";
+import { InputError } from "../../../schema/errors.ts";
 import { coreApi, ifFound } from "../../../targets/kube-client.ts";
+import type { Session } from "../../session.ts";
 import type { RunPlace } from "../cluster/run-objects.ts";
+import { expectedObject, isUpgraded } from "./allowed-changes.ts";
+import { undoingPatch } from "./changed-fields.ts";
 import type { DriftedObject } from "./find-drift.ts";
-import { applyAgain, patchObject } from "./live-objects.ts";
+import { driftedFields } from "./find-drift.ts";
+import type { AppliedResource } from "./live-objects.ts";
+import { applyAsPulumi, identityOf, patchFields, readLiveObject } from "./live-objects.ts";
+import { rollOut, waitForRollouts } from "./rollouts.ts";
 
-const rolloutLimitMs = 600_000;
-
-/** Applies the recorded objects again, and restarts the pods that may have read a changed ConfigMap or Secret. */
-export async function restoreObjects({ config, namespace }: RunPlace, drift: readonly DriftedObject[]): Promise<void> {
-  for (const { resource, fields = [] } of drift) {
-    // A removal shifts the later items of a list, so those are removed first.
-    const added = fields.filter(({ planned }) => planned === undefined).toReversed();
-    const removals = added.map(({ pointer }) => ({ op: "remove", path: pointer }));
-    if (removals.length > 0) await patchObject(config, resource, PatchStrategy.JsonPatch, removals);
-    await applyAgain(config, resource);
-  }
-  const files = drift.flatMap(({ resource: { type, inputs } }) =>
-    /:(ConfigMap|Secret)$/.test(type) ? Object(inputs.metadata).name : [],
-  );
-  const core = coreApi(config);
-  for (const { metadata, spec } of (await core.listNamespacedPod({ namespace, fieldSelector: "status.phase=Running" }))
-    .items) {
-    if (files.some((name) => JSON.stringify(spec).includes(`"${name}"`)))
-      await ifFound(core.deleteNamespacedPod({ namespace, name: metadata?.name ?? "" }));
-  }
+/**
+ * Applies the objects again, and restarts the pods that may have read a changed ConfigMap or Secret, one at a time. Pods
+ * that were not ready before may still be unready afterwards.
+ */
+export async function restoreObjects(
+  place: RunPlace,
+  drift: readonly DriftedObject[],
+  session: Session,
+): Promise<void> {
+  if (drift.length === 0) return;
+  const { config } = place;
+  const restore = async (resource: AppliedResource) => {
+    // The object is read again, because a patch addresses the items of a list by their positions.
+    const live = await readLiveObject(config, resource);
+    const fields = live === undefined ? [] : await driftedFields(config, resource, live);
+    if (fields.length > 0) await patchFields(config, resource, undoingPatch(fields));
+    await applyAsPulumi(config, resource, expectedObject(resource, live));
+  };
+  const resources = drift.map(({ resource }) => resource);
+  for (const resource of resources.filter((one) => !isStatefulSet(one))) await restore(resource);
+  const files = drift
+    .filter(({ fields }) => fields?.some(({ path }) => !path.startsWith("metadata.")) ?? true)
+    .map(({ resource }) => identityOf(resource));
+  const isStale = (pod: V1Pod) => files.some(({ kind, name }) => filesOf(pod).has(`${kind.toLowerCase()}/${name}`));
+  await rollOut(place, { sets: resources.filter(isStatefulSet), change: restore, isStale }, session);
 }
 
-/** Waits until all pods run their current templates and are ready. Pulumi waits only for the objects that it changes. */
-export async function waitForRollouts({ config, namespace }: RunPlace, signal: AbortSignal): Promise<void> {
-  const apps = config.makeApiClient(AppsV1Api);
-  for (const endMs = performance.now() + rolloutLimitMs; ; await delay(500, undefined, { signal })) {
-    const { items: pods } = await coreApi(config).listNamespacedPod({ namespace });
-    const [sets, deployments] = await Promise.all([
-      apps.listNamespacedStatefulSet({ namespace }),
-      apps.listNamespacedDeployment({ namespace }),
-    ]);
-    const unfinished = [...sets.items, ...deployments.items].find(
-      ({ metadata, spec, status }) =>
-        status?.observedGeneration !== metadata?.generation ||
-        [status?.replicas, status?.readyReplicas, status?.updatedReplicas].some(
-          (count = 0) => count !== spec?.replicas,
-        ),
-    );
-    const waiting = unfinished ?? pods.find(({ metadata }) => metadata?.deletionTimestamp !== undefined);
-    if (waiting === undefined) return;
-    if (performance.now() > endMs)
-      throw new RunFailure(
-        `${waiting.metadata?.name} in ${namespace} is not ready after its restoration; see \`orrery pods\``,
-      );
+const isStatefulSet = ({ type }: AppliedResource): boolean => type.endsWith(":StatefulSet");
+
+/** Returns the ConfigMaps and Secrets in a pod's volumes and variables, such as `configmap/peers`. */
+function filesOf({ spec }: V1Pod): Set<string> {
+  const references = (value: unknown): string[] =>
+    Object.entries(typeof value === "object" ? (value ?? {}) : {}).flatMap(([key, child]) => {
+      const [, kind] = /^(configMap|secret)(Ref|KeyRef)?$/.exec(key) ?? [];
+      const { name, secretName = name } = Object(child);
+      return kind === undefined ? references(child) : `${kind.toLowerCase()}/${secretName}`;
+    });
+  return new Set(references(spec));
+}
+
+interface ExperimentSession extends Session {
+  readonly loaded: { readonly experiment: { readonly network: object } };
+}
+
+/**
+ * Returns the StatefulSets that a run has upgraded to their applied inputs, and waits until their new pods are ready.
+ *
+ * @throws InputError if the experiment's version can no longer use the data
+ */
+export async function undoUpgrades(
+  place: RunPlace,
+  resources: readonly AppliedResource[],
+  session: ExperimentSession,
+): Promise<void> {
+  const { config } = place;
+  const sets: AppliedResource[] = [];
+  for (const resource of resources.filter(isStatefulSet)) {
+    if (isUpgraded((await readLiveObject(config, resource)) ?? {})) sets.push(resource);
   }
+  if (sets.length === 0) return;
+  await requireUsableData(place, session.loaded.experiment.network);
+  session.reporter.info("an earlier run upgraded the members; restoring the experiment's version");
+  const change = async (set: AppliedResource) =>
+    await applyAsPulumi(config, set, expectedObject(set, await readLiveObject(config, set)));
+  await rollOut(place, { sets, change, isStale: () => false }, session);
+  await waitForRollouts(place, session);
+}
+
+/**
+ * Checks a `network` section against the one-way upgrades of earlier runs, which a stack's state lacks until a refresh.
+ *
+ * @throws InputError if its version can no longer use the data
+ */
+export async function requireUsableData({ config, namespace }: RunPlace, network: object): Promise<void> {
+  const record = await ifFound(coreApi(config).readNamespacedConfigMap({ namespace, name: dataRecordName }));
+  const known = { [incompatibleVersionsKey]: record?.data?.[incompatibleVersionsKey] ?? "{}" };
+  const changes = dataChangesOf(known, { madeWith: {}, volumes: [], version: versionText(network) });
+  const problems = dataLossProblems(changes, "discard the data with `fresh: true`");
+  if (problems.length > 0) throw new InputError(problems);
 }

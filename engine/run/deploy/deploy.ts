@@ -7,7 +7,8 @@ import { apiErrorText, coreApi, kubeConfigOf } from "../../../targets/kube-clien
 import { runInPod } from "../../../targets/pod-script.ts";
 import type { DriftedObject } from "../../network/drift/find-drift.ts";
 import { describeDrift } from "../../network/drift/find-drift.ts";
-import { restoreObjects, waitForRollouts } from "../../network/drift/restore.ts";
+import { restoreObjects } from "../../network/drift/restore.ts";
+import { waitForRollouts } from "../../network/drift/rollouts.ts";
 import type { LeasedStack } from "../../network/lease.ts";
 import type { Session } from "../../session.ts";
 import { redactText } from "../collect/redact.ts";
@@ -46,10 +47,11 @@ export async function restoreAndDeploy(deployment: Deployment, drift: readonly D
   const place = placeOf({ target: { connection }, loaded });
   for (const line of describeDrift(drift)) reporter.info(`restoring ${line}`);
   await withStartupWatch(deployment, new AbortController().signal, async (signals, images) => {
-    await restoreObjects(place, drift);
+    const session = { reporter, signals };
+    await restoreObjects(place, drift, session);
     await stack.up(connection, loaded, signals, images, { overwrites: true });
-    await restoreObjects(place, await stack.drift(connection)); // A failed update can have hidden further changes.
-    await waitForRollouts(place, AbortSignal.any([signals.command, signals.children]));
+    await restoreObjects(place, await stack.drift(connection), session); // A failed update can have hidden further changes.
+    await waitForRollouts(place, session);
   });
 }
 
