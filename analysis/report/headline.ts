@@ -77,7 +77,18 @@ export function keyFigures(
   const all = Object.entries(operations);
   const { success_ratio, failover } = metrics;
   const unproved = unprovedCheckers({ properties });
+  const checkerFigures = (leads: boolean) =>
+    allCheckers()
+      .filter(({ name }) => !unproved.includes(name))
+      .flatMap((checker) => Object.entries(checker.metrics))
+      .filter(([, { keyFigure }]) => (keyFigure?.leads ?? false) === leads)
+      .map(([metric, { kind, keyFigure }]) => {
+        const value = metrics[metric];
+        const isShown = keyFigure !== undefined && value !== undefined && !(keyFigure.hidesZero && value === 0);
+        return isShown && { name: keyFigure.name, value, format: (shown: number) => formatMetric(kind, shown) };
+      });
   const figures: (KeyFigure | false)[] = [
+    ...checkerFigures(true),
     { name: "achieved rate", value: all.reduce((sum, [, one]) => sum + one.achieved_rate, 0), format: formatRate },
     success_ratio !== undefined && { name: "success ratio", value: success_ratio, format: formatRatio },
     ...all
@@ -91,14 +102,7 @@ export function keyFigures(
         value: failover,
         format: formatMs,
       },
-    ...allCheckers()
-      .filter(({ name }) => !unproved.includes(name))
-      .flatMap((checker) => Object.entries(checker.metrics))
-      .map(([metric, { kind, keyFigure }]) => {
-        const value = metrics[metric];
-        const isShown = keyFigure !== undefined && value !== undefined && !(keyFigure.hidesZero && value === 0);
-        return isShown && { name: keyFigure.name, value, format: (shown: number) => formatMetric(kind, shown) };
-      }),
+    ...checkerFigures(false),
   ];
   return all.length === 0 ? [] : figures.filter((one) => one !== false);
 }

@@ -22,13 +22,13 @@ export const delivery: BuiltInChecker = {
       text: "median time from a write until another peer had it; `message_latency.<writer>.<reader>` for one pair",
       merge: "largest",
       scopes: ordinals,
-      keyFigure: { name: "message latency p50" },
+      keyFigure: { name: "message latency p50", leads: true },
     },
     message_latency_p99: {
       kind: "duration",
       text: "99th percentile of the same time",
       merge: "largest",
-      keyFigure: { name: "message latency p99" },
+      keyFigure: { name: "message latency p99", leads: true },
     },
     neighbour_latency: { kind: "duration", text: "median of the same time between neighbors", merge: "largest" },
     delivered_ratio: {

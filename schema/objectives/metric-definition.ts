@@ -39,8 +39,8 @@ export interface MetricDefinition extends Omit<SystemMetric, "merge">, Partial<P
   readonly holdsDuringFaults?: true;
   /** The metric includes the warm-up. */
   readonly includesWarmup?: true;
-  /** The metric is one of the key figures of a run, under this name. */
-  readonly keyFigure?: { readonly name: string; readonly hidesZero?: true };
+  /** The metric is one of the key figures of a run, under this name. With `leads`, it precedes those of the operations. */
+  readonly keyFigure?: { readonly name: string; readonly hidesZero?: true; readonly leads?: true };
 }
 
 /** The parts of a metric's name, with the definition that the name refers to. */

@@ -1,10 +1,11 @@
 import { readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { keyFigures } from "../../../../analysis/report/headline.ts";
 import { writeReports } from "../../../../analysis/report/write-reports.ts";
 import { checksumFile, checksumText } from "../../../../analysis/results/checksums.ts";
 import { analyseRun } from "../../../../analysis/summary.ts";
-import { shortRun, temporaryFolder } from "../../../support/results/analysed-run.ts";
+import { analyseSimulatedRun, shortRun, temporaryFolder } from "../../../support/results/analysed-run.ts";
 import { startAtMs } from "../../../support/results/operation-results.ts";
 import { type SimulatedPeers, writePeerTables } from "../../../support/results/peer-results.ts";
 import { makeRunFolder } from "../../../support/results/results.ts";
@@ -97,4 +98,17 @@ test("a pass states that peers lacked writes", async () => {
   const caveat = "passed, but peers received only 3,828 of the 3,960 writes";
   expect(await report((folder) => writePeerTables(folder, { ...peers, received: 29 }))).toContain(caveat);
   expect(await report((folder) => writePeerTables(folder, peers))).not.toContain("received only");
+});
+
+test("message latency is the first key figure", async () => {
+  const { summary } = await analyseSimulatedRun();
+  const figures = keyFigures({
+    ...summary,
+    metrics: { ...summary.metrics, message_latency: 1, message_latency_p99: 9 },
+  });
+  expect(figures.slice(0, 3).map(({ name }) => name)).toEqual([
+    "message latency p50",
+    "message latency p99",
+    "achieved rate",
+  ]);
 });
