@@ -15,8 +15,9 @@ interface RuntimeInternals {
 const runtime = { ...state, ...settings } as unknown as RuntimeInternals;
 export const { withLocalStorage, waitForRPCs } = runtime;
 
+const accept = (_request: unknown, respond: () => void): void => respond();
 /** The engine of a mocked program that runs inside a real one, which logs the same messages itself. */
-const silentEngine = { log: (_request: unknown, respond: () => void) => respond() };
+const silentEngine = { log: accept, setRootResource: accept };
 
 /**
  * Like `setMocks`, but only for the current program, which must have its own runtime state. `setMocks` also replaces the

@@ -1,7 +1,7 @@
 /** Each test fails if a new version of Pulumi's SDK changes one of the private details that Orrery uses. */
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { inspectOutput, knownValue, providerSetting, unknownOutput } from "../../../pulumi-internals/outputs.ts";
 import { isMocked, registerHook, withLocalStorage } from "../../../pulumi-internals/runtime.ts";
 import { isSecret } from "../../../pulumi-internals/state-fields.ts";
@@ -51,9 +51,12 @@ test("mocks are detected", async () => {
 test("a program keeps its connection to the engine while it renders another one", async () => {
   pulumi.runtime.resetOptions("outer", "dev", -1, "", "127.0.0.1:9", false, "organization");
   onTestFinished(() => pulumi.runtime.resetOptions("project", "stack", -1, "", "", false, ""));
+  vi.stubEnv("PULUMI_NODEJS_ENGINE", "127.0.0.1:9");
+  onTestFinished(() => void vi.unstubAllEnvs());
   const rendering = Promise.withResolvers<void>();
   const checked = Promise.withResolvers<void>();
   const rendered = render(async () => {
+    await pulumi.log.warn("the real program logs this itself");
     rendering.resolve();
     await checked.promise;
   });
