@@ -4,6 +4,10 @@ export interface ImageReference {
   readonly name: string;
   /** The URL of the registry. */
   readonly registry: string;
+  /** The image's path in the registry. */
+  readonly repository: string;
+  /** The digest if the reference has one, and otherwise the tag. */
+  readonly version: string;
   /** True if the registry is on localhost and therefore needs no TLS. */
   readonly isLocal: boolean;
 }
@@ -20,6 +24,8 @@ export function parseReference(reference: string): ImageReference {
   return {
     name: `${host}/${repository}${digest === undefined ? `:${tag}` : `@${digest}`}`,
     registry: `${isLocal ? "http" : "https"}://${host === "docker.io" ? "registry-1.docker.io" : host}`,
+    repository,
+    version: digest ?? tag,
     isLocal,
   };
 }

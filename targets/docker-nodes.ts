@@ -6,6 +6,7 @@ import type { KubeConfig } from "@kubernetes/client-node";
 import type { ImageArchive } from "../images/archive.ts";
 import { parseReference } from "../images/reference.ts";
 import { EnvironmentError } from "../schema/errors.ts";
+import { dockerIdIn, isPinned } from "../schema/images/pinned-reference.ts";
 import { docker, dockerSave, ensureImage, hasImage, lastLine } from "../toolchain/docker-engine.ts";
 import type { ExecResult } from "../toolchain/exec.ts";
 import type { OrreryHome } from "../toolchain/home.ts";
@@ -95,8 +96,11 @@ async function transferImage(reference: string, transfer: ImageTransferContext):
   const { nodes, architecture, progress, signal } = transfer;
   const { name } = parseReference(reference);
   const isOnNodes = [...nodes.values()].every((names) => names.includes(name));
-  if (isOnNodes && name.includes("@")) return undefined;
-  const isInDocker = await hasImage(reference, { signal });
+  if (isOnNodes && isPinned(name)) return undefined;
+  // The tag may have moved again since it was pinned, so such an image is taken by its ID.
+  const source = dockerIdIn(reference) ?? reference;
+  const isInDocker = await hasImage(source, { signal });
+  if (!isInDocker && source !== reference) return "Docker no longer has the image with this ID";
   if (name.endsWith(":latest") && (isInDocker || isOnNodes)) {
     // A pull could overwrite the user's own build, which Docker does not reliably distinguish from a pulled image.
     progress.note(
@@ -107,9 +111,9 @@ async function transferImage(reference: string, transfer: ImageTransferContext):
   const pullProblem = isInDocker ? undefined : await ensureImage(reference, transfer);
   if (pullProblem !== undefined) return pullProblem;
   const format = "{{.Id}} {{.Architecture}}";
-  const [id = "", found] = (
-    await runDockerOrThrow(["image", "inspect", "--format", format, reference], transfer)
-  ).split(" ");
+  const [id = "", found] = (await runDockerOrThrow(["image", "inspect", "--format", format, source], transfer)).split(
+    " ",
+  );
 
   // An archive cannot carry a digest, and a tag can move. The alias identifies both the name and the content.
   const prefix = `orrery.dev/pulled-${createHash("sha256").update(name).digest("hex").slice(0, 12)}:`;
@@ -122,7 +126,7 @@ async function transferImage(reference: string, transfer: ImageTransferContext):
     return isOnNodes ? undefined : mismatch;
   }
   try {
-    if ([...nodes.values()].some((names) => !names.includes(alias))) await loadAs(alias, reference, transfer);
+    if ([...nodes.values()].some((names) => !names.includes(alias))) await loadAs(alias, source, transfer);
     for (const node of nodes.keys()) {
       await runDockerOrThrow([...imagesCommand(node), "tag", "--force", alias, name], transfer);
       if (older.size > 0) await runDockerOrThrow([...imagesCommand(node), "remove", ...older], transfer);

@@ -12,7 +12,7 @@ import { dockerEngine } from "../toolchain/docker-engine.ts";
 import { OrreryHome } from "../toolchain/home.ts";
 import { hasApt } from "../toolchain/install/apt.ts";
 import { unreachableReason } from "../toolchain/network.ts";
-import type { Progress, WorkOptions } from "../toolchain/progress.ts";
+import { type Progress, silentProgress, type WorkOptions } from "../toolchain/progress.ts";
 import { imageTools, resolveTools, type ToolEntry } from "../toolchain/toolchain.ts";
 import type { TargetModule, TargetSettings } from "./module.ts";
 
@@ -127,6 +127,21 @@ export async function planImages(
     }
   }
   return { build, pull };
+}
+
+/**
+ * Returns the references that a local cluster will run once {@link planImages} has been carried out. Builds nothing.
+ *
+ * @throws EnvironmentError if the user must provide an image reference
+ */
+export async function plannedImages(
+  settings: TargetSettings,
+  names: readonly string[],
+): Promise<FoundImages["images"]> {
+  const { build } = await planImages(settings, names, silentProgress);
+  const references = await imageReferences(OrreryHome.fromEnvironment(), build);
+  const { images } = await findImages({ takesImages: true }, settings, names);
+  return (name) => references.get(name) ?? images(name);
 }
 
 /**

@@ -51,17 +51,23 @@ export function forgetReachability(stub = probe): void {
 }
 
 /**
- * Sends a GET request using the user's proxy settings. A response with any status is returned.
+ * Sends a request, by default a GET, using the user's proxy settings. A response with any status is returned.
  *
  * @throws NetworkError if the host does not respond
  */
-export async function httpGet(
+export async function httpRequest(
   url: string,
   headers: Record<string, string>,
   signal: AbortSignal | undefined,
+  request: { readonly method?: string; readonly body?: string } = {},
 ): Promise<Response> {
   try {
-    return await fetch(url, { headers, dispatcher: dispatcher(), ...(signal === undefined ? {} : { signal }) });
+    return await fetch(url, {
+      ...request,
+      headers,
+      dispatcher: dispatcher(),
+      ...(signal === undefined ? {} : { signal }),
+    });
   } catch (error) {
     signal?.throwIfAborted();
     throw new NetworkError(`${new URL(url).host} does not answer: ${reason(error)}`, { cause: error });

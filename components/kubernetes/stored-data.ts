@@ -1,6 +1,7 @@
 import { dataRecordName, incompatibleVersionsKey, programsInVersion } from "../../schema/actions/upgrades.ts";
 import { yamlText } from "../../schema/advice/format-fix.ts";
 import type { Problem } from "../../schema/errors.ts";
+import { isPinOf } from "../../schema/images/pinned-reference.ts";
 import { afterStartName, setupRecordName } from "../../schema/network/setup.ts";
 import type { DataChange } from "../../schema/results/preview.ts";
 import { formatBytes, parseBytes } from "../../schema/units.ts";
@@ -200,7 +201,15 @@ function downgradeChanges(wanted: string, older: string, newer: string): DataCha
   const newerPrograms = programsInVersion(newer);
   const differs = (one: unknown, other: unknown) => JSON.stringify(one) !== JSON.stringify(other);
   const upgraded = [...programsInVersion(older)].filter(([place, old]) => differs(old, newerPrograms.get(place)));
-  if (upgraded.some(([place, old]) => differs(old, wantedPrograms.get(place)))) return [];
+  // One side may be from a deployment that pinned its tags, and the other from one that did not.
+  const isSameImage = (one: unknown, other: unknown) =>
+    typeof one === "string" && typeof other === "string" && (isPinOf(one, other) || isPinOf(other, one));
+  const returnsTo = ([place, old]: (typeof upgraded)[number]): boolean => {
+    const now = wantedPrograms.get(place);
+    const comparable = isSameImage(old.image, now?.image) ? { ...now, image: old.image } : now;
+    return !differs(old, comparable) && differs(now, newerPrograms.get(place));
+  };
+  if (!upgraded.every(returnsTo)) return [];
   return upgraded.map(([place, old]) => {
     const before = yamlText(newerPrograms.get(place)?.image ?? "the usual image");
     const after = yamlText(old.image ?? "the usual image");

@@ -7,16 +7,19 @@ import type { ClusterTarget, TargetConnection } from "../../components/cluster-t
 import type { DeploymentPlan } from "../../components/plan.ts";
 import type { ChosenTarget } from "../../engine/run/prepare/target.ts";
 import { chooseTarget, prepareCluster } from "../../engine/run/prepare/target.ts";
+import { type PinnedImages, pinImages, type ResolvedTags } from "../../engine/run/tested/pinned-images.ts";
 import { unknownOutput } from "../../pulumi-internals/outputs.ts";
 import { isMocked } from "../../pulumi-internals/runtime.ts";
 import { versionsOf } from "../../schema/actions/upgrades.ts";
+import type { Experiment } from "../../schema/experiment.ts";
 import { pendingValue } from "../../schema/files/pending-values.ts";
+import { mapImages } from "../../schema/images/image-places.ts";
 import { imagesNamedIn } from "../../schema/images/image-references.ts";
 import type { NetworkRequest } from "../../stacks/component/declare-network.ts";
 import { clusterOf } from "../../stacks/component/provider-access.ts";
 import { configuredSettings } from "../../stacks/program.ts";
 import { apiServerPort, logAccess } from "../../targets/api-server.ts";
-import { requireImages } from "../../targets/images.ts";
+import { plannedImages, requireImages } from "../../targets/images.ts";
 import { kubeConfigOf } from "../../targets/kube-client.ts";
 import type { ReadyCluster } from "../../targets/module.ts";
 import type { ProviderScope } from "../../targets/providers.ts";
@@ -29,7 +32,10 @@ import { sessionFor } from "./session.ts";
 const oneAtATime = pLimit(1);
 
 export interface ChosenCluster extends Pick<NetworkRequest, "traits" | "createTarget"> {
+  /** Once `pin` has been called, it has the pinned overrides. */
   readonly chosen: ChosenTarget;
+  /** Pins the images of the network's experiment, or of a run's. It must be called before the target is created. */
+  pin(experiment: Experiment): Promise<Omit<PinnedImages, "chosen">>;
   /** The facts that results record. They are known once the target has been created. */
   facts(): Partial<ReadyCluster>;
 }
@@ -38,36 +44,63 @@ export async function chooseCluster(scope: ProviderScope): Promise<ChosenCluster
   const given = scope.parent.getProvider("kubernetes:core/v1:Namespace");
   const { images: image, options: targetOption, ...context } = configuredSettings();
   const target = new pulumi.Config("orrery").get("target") ?? (given && (await targetBehind(given)));
-  const chosen = await chooseTarget(
-    { ...context, ...(target !== undefined && { target }), image, targetOption },
-    false,
-  );
-  const { name, module, settings } = chosen;
+  let chosen = await chooseTarget({ ...context, ...(target !== undefined && { target }), image, targetOption }, false);
+  const { name, module } = chosen;
   const program = await targetProgram(name);
-  const traits = program.traits(settings.options);
+  const traits = program.traits(chosen.settings.options);
   const isPreview = pulumi.runtime.isDryRun();
   let ready: ReadyCluster | undefined;
+  const resolved: ResolvedTags = new Map();
 
+  const pin: ChosenCluster["pin"] = async (experiment) => {
+    if (isMocked()) return { experiment, unresolved: [] };
+    const pinned = await pinImages(experiment, chosen, sessionFor(scope.parent), resolved);
+    chosen = pinned.chosen;
+    return pinned;
+  };
   const createTarget = async (plan: DeploymentPlan, isDeployed: boolean): Promise<ClusterTarget> => {
+    const { settings } = chosen;
     // A first preview must not create a cluster, and needs no credentials.
     if (isMocked() || (isPreview && !isDeployed)) {
       const args = { kubeconfig: unknownOutput<string>(), ...providerSettings };
       const provider = given ?? new k8s.Provider(scope.name, args, { parent: scope.parent });
       return { ...traits, provider, images: (one) => settings.images[one] ?? `orrery.dev/${one}:built-during-update` };
     }
-    if (given === undefined || module.takesImages) {
-      const references = imagesNamedIn(versionsOf(plan.experiment)).filter((one) => !one.includes(pendingValue));
-      ready = await oneAtATime(() => prepareCluster(chosen, plan, sessionFor(scope.parent), references));
+    if (isPreview && module.takesImages) {
+      // A preview reads from the cluster. If it failed on a stopped one, `pulumi up` would never reach its update.
+      if ((await module.find(settings)) === undefined) await prepare(withoutAnyImage(plan));
+      return { ...(await targetWith([])), images: await plannedImages(settings, plan.images) };
     }
-    return given === undefined ? await program.create(settings, plan.images, scope) : await targetOf(given, plan);
+    if (given === undefined || module.takesImages) await prepare(plan);
+    return await targetWith(plan.images);
   };
-  const targetOf = async (provider: k8s.Provider, { images }: DeploymentPlan): Promise<ClusterTarget> => {
-    const connection = await clusterOf({ name, provider });
+  const prepare = async (plan: DeploymentPlan): Promise<void> => {
+    const references = imagesNamedIn(versionsOf(plan.experiment)).filter((one) => !one.includes(pendingValue));
+    ready = await oneAtATime(() => prepareCluster(chosen, plan, sessionFor(scope.parent), references));
+  };
+  const targetWith = async (images: readonly string[]): Promise<ClusterTarget> => {
+    if (given === undefined) return await program.create(chosen.settings, images, scope);
+    const connection = await clusterOf({ name, provider: given });
     const queried = connection && { ...(await apiServerPort(connection)), ...(await logAccess(connection)) };
-    return { ...traits, ...queried, provider, images: await requireImages(module, settings, images) };
+    return { ...traits, ...queried, provider: given, images: await requireImages(module, chosen.settings, images) };
   };
-  return { chosen, traits, createTarget, facts: () => ready ?? {} };
+  return {
+    get chosen() {
+      return chosen;
+    },
+    traits,
+    pin,
+    createTarget,
+    facts: () => ready ?? {},
+  };
 }
+
+const withoutAnyImage = (plan: DeploymentPlan): DeploymentPlan => ({
+  ...plan,
+  experiment: mapImages(plan.experiment, () => undefined),
+  images: [],
+  hasPages: false,
+});
 
 /** Recognizes a cluster on this machine by its address, because Orrery can load its images into it. */
 async function targetBehind(provider: k8s.Provider): Promise<TargetName> {

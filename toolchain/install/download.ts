@@ -5,7 +5,7 @@ import type { Response } from "undici";
 import { EnvironmentError } from "../../schema/errors.ts";
 import { sha256Of } from "../../schema/files/file-digest.ts";
 import { ifMissing } from "../files.ts";
-import { httpGet, NetworkError } from "../network.ts";
+import { httpRequest, NetworkError } from "../network.ts";
 import { type Progress, runTask, startEta } from "../progress.ts";
 
 const maxAttempts = 4;
@@ -74,7 +74,7 @@ async function transfer(request: Download, task: string): Promise<void> {
 async function continueTransfer(request: Download, task: string): Promise<void> {
   const existingBytes = await sizeOf(request.path);
   const headers: Record<string, string> = existingBytes > 0 ? { range: `bytes=${existingBytes}-` } : {};
-  const response = await httpGet(request.url, headers, request.signal);
+  const response = await httpRequest(request.url, headers, request.signal);
   if (response.status === 416) {
     // Either the download is already complete or the remote file became shorter. The digest check detects which.
     await response.body?.cancel();

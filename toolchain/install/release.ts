@@ -4,7 +4,7 @@ import { basename, join } from "node:path";
 import type { Response } from "undici";
 import { createToolFolder, type Manifest } from "../cache.ts";
 import { run } from "../exec.ts";
-import { httpGet, NetworkError, unreachableReason } from "../network.ts";
+import { httpRequest, NetworkError, unreachableReason } from "../network.ts";
 import { forPlatform, type ReleaseFile, type ToolContext, type ToolSpec } from "../tool-spec.ts";
 import { download } from "./download.ts";
 
@@ -100,7 +100,7 @@ async function fetchDigest(context: ToolContext, file: ReleaseFile, url: string)
 }
 
 async function digestAt(address: string, url: string, context: ToolContext): Promise<string> {
-  const response = await httpGet(address, headersFor(address), context.signal);
+  const response = await httpRequest(address, headersFor(address), context.signal);
   const text = await response.text();
   if (response.status !== 200) throw new NetworkError(describeHttpFailure(address, response));
   const digest = publishedDigest(text, basename(new URL(url).pathname));

@@ -46,7 +46,9 @@ export async function requireLinkFaults(proposal: ProposalOnCluster): Promise<vo
 }
 
 /** @throws EnvironmentError if an image has neither been built nor been given a reference */
-export async function requireImagesOfPlan({ chosen, plan }: ProposalOnCluster): Promise<void> {
+export async function requireImagesOfPlan({ caller, chosen, plan }: ProposalOnCluster): Promise<void> {
+  // The update builds the images that its preview lacks.
+  if (caller === "preview" && chosen.module.takesImages) return;
   await requireImages(chosen.module, chosen.settings, plan.images);
 }
 

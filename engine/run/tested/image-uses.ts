@@ -1,11 +1,16 @@
 /** Lists the images of the system under test, in all its versions. */
 
+import { previouslyBuiltImages } from "../../../images/archives.ts";
+import { imageOverrideOf, imageSource } from "../../../images/source.ts";
 import { versionsOf } from "../../../schema/actions/upgrades.ts";
 import type { Experiment } from "../../../schema/experiment.ts";
+import { assemblyOf } from "../../../schema/images/assembled-image.ts";
 import { imagesByPlace } from "../../../schema/images/image-places.ts";
 import { connectorImageName, connectorProgramOf } from "../../../schema/systems/connector-program.ts";
 import { builtImageName } from "../../../schema/systems/custom-pods.ts";
 import { systemOf } from "../../../schema/systems/index.ts";
+import { OrreryHome } from "../../../toolchain/home.ts";
+import type { ChosenTarget } from "../prepare/target.ts";
 
 /** An image that the experiment gives as a reference, or by a name that `--image` can override. */
 export type ImageUse = { readonly reference: string } | { readonly name: string };
@@ -28,4 +33,14 @@ export function imageUsesOf(experiment: Experiment, pulls: boolean): Map<string,
   for (const name of versionsOf(experiment).flatMap((version) => systemOf(version).images(version, pulls)))
     if (!placed.includes(name)) uses.set(name, { name });
   return uses;
+}
+
+/** Returns the reference that the user has chosen for a named image, with `--image` or `image.pull`, if it is used. */
+export async function chosenReferenceOf(name: string, { module, settings }: ChosenTarget) {
+  const override = imageOverrideOf(settings.images, name);
+  if (override !== undefined) return { reference: override, hasSubstitute: false };
+  if (assemblyOf(name)?.pull === undefined) return undefined;
+  const built = module.takesImages ? await previouslyBuiltImages(OrreryHome.fromEnvironment(), [name]) : undefined;
+  const source = imageSource(name, { named: {}, built });
+  return source !== undefined && "reference" in source ? { ...source, hasSubstitute: module.takesImages } : undefined;
 }

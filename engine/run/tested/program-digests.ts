@@ -13,14 +13,13 @@ import { InputError } from "../../../schema/errors.ts";
 import type { Experiment } from "../../../schema/experiment.ts";
 import { bundleModule } from "../../../schema/files/bundled-module.ts";
 import { writtenPathOf } from "../../../schema/files/included-files.ts";
-import { pendingValue } from "../../../schema/files/pending-values.ts";
 import { checkerFile } from "../../../schema/run/spec.ts";
 import { layoutOf, savedNetworkOf } from "../../../schema/saved/layout.ts";
 import { presetIn } from "../../../schema/systems/custom-preset.ts";
 import { targetTraits } from "../../../targets/registry.ts";
-import { imageId } from "../../../toolchain/docker-engine.ts";
 import type { ChosenTarget } from "../prepare/target.ts";
-import { imageUsesOf } from "./image-uses.ts";
+import { chosenReferenceOf, imageUsesOf } from "./image-uses.ts";
+import { contentOfTag, isMovableTag } from "./pinned-images.ts";
 
 /** Digests by a name that fits in a sentence, such as `image driver`. */
 export type ProgramDigests = Readonly<Record<string, string>>;
@@ -52,21 +51,26 @@ export async function programsOf(experiment: Experiment, chosen: ChosenTarget): 
   ];
 }
 
-async function imagesOf(experiment: Experiment, { name, module, settings }: ChosenTarget): Promise<Program[]> {
+async function imagesOf(experiment: Experiment, chosen: ChosenTarget): Promise<Program[]> {
+  const { name, module, settings } = chosen;
   const { pullsImages } = await targetTraits(name, settings.options);
   // The driver image contains the built-in connectors and checkers.
   const uses = imageUsesOf(experiment, pullsImages).set("driver", { name: "driver" });
   const programs: Program[] = [];
   for (const [place, use] of uses) {
     const role = `image ${place}`;
-    const reference = "name" in use ? imageOverrideOf(settings.images, use.name) : use.reference;
-    if ("name" in use)
-      programs.push({ role, source: `image ${use.name}`, digest: reference ?? (await imageDigest(use.name)) });
-    if (reference === undefined || reference.includes("@") || reference.includes(pendingValue)) continue;
-    // Nodes in Docker receive the image that Docker has under a tag, and `docker build` moves that tag.
-    const id = module.takesImages && pullsImages ? await imageId(reference) : undefined;
-    if (id !== undefined)
-      programs.push({ role: `${role} in Docker`, source: `image ${reference} in Docker`, digest: id });
+    if ("name" in use) {
+      const digest = imageOverrideOf(settings.images, use.name) ?? (await imageDigest(use.name));
+      programs.push({ role, source: `image ${use.name}`, digest });
+    }
+    const reference = "name" in use ? (await chosenReferenceOf(use.name, chosen))?.reference : use.reference;
+    if (reference === undefined || !isMovableTag(reference)) continue;
+    // Without an answer, only the tag in the experiment identifies the image, so a study continues offline.
+    const { dockerId, digest } = await contentOfTag(reference, module.takesImages && pullsImages);
+    for (const [where, found] of Object.entries({ "in Docker": dockerId, "in its registry": digest })) {
+      if (found !== undefined)
+        programs.push({ role: `${role} ${where}`, source: `image ${reference} ${where}`, digest: found });
+    }
   }
   return programs;
 }

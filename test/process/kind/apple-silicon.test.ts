@@ -16,6 +16,7 @@ import { kindModule } from "../../../kind/connection.ts";
 import { kindPreflight } from "../../../kind/doctor.ts";
 import { kindKubeconfig } from "../../../kind/paths.ts";
 import { assemblyOf } from "../../../schema/images/assembled-image.ts";
+import { withDockerId } from "../../../schema/images/pinned-reference.ts";
 import { loadExperiment } from "../../../schema/load.ts";
 import { findImages, planImages } from "../../../targets/images.ts";
 import { imageArchitectureChecks } from "../../../targets/preflight/image-architectures.ts";
@@ -189,6 +190,18 @@ describe("preparing the cluster", () => {
       );
     }
     expect(await read("node")).toContain("docker.io/library/mychain:dev");
+    expect(await called("pull")).toEqual([]);
+  });
+
+  test("loads a pinned image of Docker by its ID, even if its tag has moved again", async () => {
+    const { write, read, prepareUserImages, called } = await setUp();
+    const id = "a".repeat(24);
+    const pinned = withDockerId("mychain:dev", `sha256:${id}`);
+    await write("engine", `<none> sha256:${id} arm64`, "mychain:dev sha256:bb arm64");
+    await prepareUserImages(pinned);
+    await prepareUserImages(pinned);
+    expect(await called("tag")).toEqual([expect.stringContaining(`tag ${id} `)]);
+    expect(await read("node")).toContain(`docker.io/library/${pinned}`);
     expect(await called("pull")).toEqual([]);
   });
 

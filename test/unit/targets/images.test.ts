@@ -51,15 +51,29 @@ test("requires --image for a custom image that Orrery can neither pull nor build
 
 test("expands short image references the same way as container engines", () => {
   const hub = { registry: "https://registry-1.docker.io", isLocal: false };
-  expect(parseReference("busybox")).toEqual({ ...hub, name: "docker.io/library/busybox:latest" });
-  expect(parseReference("prom/prometheus:v2")).toEqual({ ...hub, name: "docker.io/prom/prometheus:v2" });
+  expect(parseReference("busybox")).toEqual({
+    ...hub,
+    name: "docker.io/library/busybox:latest",
+    repository: "library/busybox",
+    version: "latest",
+  });
+  expect(parseReference("prom/prometheus:v2")).toEqual({
+    ...hub,
+    name: "docker.io/prom/prometheus:v2",
+    repository: "prom/prometheus",
+    version: "v2",
+  });
   expect(parseReference("docker.io/library/postgres:15@sha256:ab")).toEqual({
     ...hub,
     name: "docker.io/library/postgres@sha256:ab",
+    repository: "library/postgres",
+    version: "sha256:ab",
   });
   expect(parseReference("localhost:5000/kv:dev")).toEqual({
     name: "localhost:5000/kv:dev",
     registry: "http://localhost:5000",
+    repository: "kv",
+    version: "dev",
     isLocal: true,
   });
 });

@@ -47,7 +47,9 @@ test("a card resumes only while its images have the same content", async () => {
   expect(await resume()).toEqual(restart(/the image custom__node\S+ changed/));
   await writeFile(program, "first build");
   expect(await resume()).toEqual({ isResumed: true, ownsNetwork: true, message: "" });
-  expect(await resume({ image: { driver: "example.org/driver:2" } })).toEqual(restart(/the image driver changed/));
+  expect(await resume({ image: { driver: "example.org/driver@sha256:02" } })).toEqual(
+    restart(/the image driver changed/),
+  );
 });
 
 test("a record without programs opens, but its runs are not credited to the current build", async () => {

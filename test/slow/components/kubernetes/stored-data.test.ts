@@ -10,6 +10,7 @@ import { storedData } from "../../../../components/systems.ts";
 import { incompatibleVersionsKey } from "../../../../schema/actions/upgrades.ts";
 import { InputError } from "../../../../schema/errors.ts";
 import type { Experiment, WrittenExperiment } from "../../../../schema/experiment.ts";
+import { withDockerId } from "../../../../schema/images/pinned-reference.ts";
 import { defineExperiment } from "../../../../schema/load.ts";
 import { sampleGraph } from "../../../../stacks/sample.ts";
 import { type GraphData, graphData, growth, losses } from "../../../support/graph-data.ts";
@@ -52,6 +53,18 @@ test("reports data loss for a rollback to a member version that can no longer re
   expect([next, newest].flatMap((wanted) => dataChangesOf(deployed, wanted))).toEqual([]);
   const reason = "kv:2 changed the data on the volumes during a run, and kv:1 can no longer use it.";
   expect(dataChangesOf(deployed, old)).toMatchObject([{ field: "network.image", outcome: "lost", reason }]);
+
+  const changesAfter = (older: string, newer: string, wanted: string) => {
+    const versions = JSON.stringify({ [dataOf(older).version ?? ""]: dataOf(newer).version });
+    return dataChangesOf({ ...deployed, [incompatibleVersionsKey]: versions }, dataOf(wanted)).length;
+  };
+  // Pinning neither hides a rollback nor turns the new version into one.
+  expect(changesAfter("kv:1", "kv:2", "kv:1@sha256:aa")).toBe(1);
+  expect(changesAfter("kv:1", "kv:2", withDockerId("kv:1", "a".repeat(64)))).toBe(1);
+  expect(changesAfter("kv:1@sha256:aa", "kv:2@sha256:bb", "kv:1")).toBe(1);
+  expect(changesAfter("kv:1", "kv:2", "kv:2@sha256:bb")).toBe(0);
+  expect(changesAfter("kv:1", "kv:1@sha256:bb", "kv:1@sha256:bb")).toBe(0);
+  expect(changesAfter("kv:1@sha256:aa", "kv:1@sha256:bb", "kv:1@sha256:cc")).toBe(0);
 });
 
 /** Generators for fields that can affect stored data, and for some fields that cannot. */
