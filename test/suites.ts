@@ -271,6 +271,13 @@ export const suites = {
     setup: ["cluster"],
     covers: ["pulumi-internals", "package.json", "scripts/vendor-sdks.js"],
   },
+  /** Every image and each migration guide's Pulumi program, from the packed package. */
+  "installed-systems": {
+    level: "all",
+    include: e2e("installed-systems"),
+    setup: ["cluster"],
+    covers: ["docs/guides/from", "package.json"],
+  },
   /** Programs from Debian packages: the proof-of-work example and a JVM. */
   packages: {
     level: "all",

@@ -1,21 +1,19 @@
-import { readdirSync } from "node:fs";
-import { copyFile, readFile, writeFile } from "node:fs/promises";
+import { readFile, writeFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { loadExperiment } from "../../../schema/load.ts";
 import { render } from "../../../stacks/render.ts";
 import { mockExistingResource } from "../../../stacks/sample.ts";
 import { execute } from "../../support/cli.ts";
+import { copyKeramikFiles, followGuide, migrationGuides } from "../../support/migration-guides.ts";
 import { temporaryFolder } from "../../support/toolchain.ts";
 
 const checkout = process.cwd();
-const guides = "docs/guides/from";
 
 /** Creates a folder with Keramik's files, and makes it the working directory of this test. */
 async function enterFolder(): Promise<void> {
   const folder = await temporaryFolder();
-  for (const file of ["small.yaml", "basic.yaml"])
-    await copyFile(join("test/fixtures/keramik", file), join(folder, file));
+  await copyKeramikFiles(folder);
   process.chdir(folder);
   onTestFinished(() => process.chdir(checkout));
 }
@@ -38,20 +36,15 @@ async function expectNetworkAndRun(file: string, program: string, namespace: str
   ).toContain(namespace);
 }
 
-test.each(readdirSync(guides))(
+test.each(migrationGuides)(
   "the program of %s and the generated one render in the project that its command writes",
   async (guide) => {
-    const page = await readFile(join(guides, guide), "utf8");
     await enterFolder();
-    for (const [, file = "", text = ""] of page.matchAll(/as `(\S+\.yaml)`\.\s+```yaml\n(.*?)```/gs)) {
-      await writeFile(file, text);
-      await loadExperiment(file);
-    }
-    const [, args = ""] = /`npx orrery new ([^`]+ --pulumi)`/.exec(page) ?? expect.fail("the page has no command");
-    const [, program = ""] = /```ts\n(.*?)```/s.exec(page) ?? expect.fail("the page has no program");
-    const { code, stderr } = await orreryNew(...args.split(" "));
+    const { files, args, program } = await followGuide(guide, process.cwd());
+    for (const file of files) await loadExperiment(file);
+    const { code, stderr } = await orreryNew(...args);
     expect(code, stderr).toBe(0);
-    const namespace = `orrery-${/^\w+/.exec(args)}`;
+    const namespace = `orrery-${/^\w+/.exec(args.join(" "))}`;
     await expectNetworkAndRun("generated.mts", await readFile("index.mts", "utf8"), namespace);
     await expectNetworkAndRun("guide.mts", program, namespace);
   },
