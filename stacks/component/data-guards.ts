@@ -6,7 +6,7 @@ import { knownValue } from "../../pulumi-internals/outputs.ts";
 import { isMocked, registerHook } from "../../pulumi-internals/runtime.ts";
 import type { StateResources } from "../../pulumi-internals/stack-state.ts";
 import { dataRecordName } from "../../schema/actions/upgrades.ts";
-import { deployedScope, rootSecretName, scopeBelow } from "./network-state.ts";
+import { childrenInState, rootSecretName, scopeBelow } from "./network-state.ts";
 
 interface GuardedNetwork {
   readonly parent: pulumi.Resource;
@@ -18,14 +18,12 @@ interface GuardedNetwork {
 
 /** Returns the transformations for the children of a network's component. */
 export async function dataGuards(network: GuardedNetwork): Promise<pulumi.ResourceTransformation[]> {
-  const scope = deployedScope(network.state);
-  if (scope === undefined) return [];
-  const deployed = new Map(
-    network.stackState.filter(({ urn }) => urn.startsWith(scope)).map((one) => [`${one.type}::${one.name}`, one]),
-  );
+  if (network.state.length === 0) return [];
+  const children = childrenInState(network.state, network.stackState);
+  const deployed = new Map(children.map((one) => [`${one.type}::${one.name}`, one]));
   const find: FindDeployed = ({ type, name }) => deployed.get(`${type}::${name}`);
   const urn = String(await knownValue(network.parent.urn));
-  return [...(scopeBelow(urn) === scope ? [] : [keepUrns(find)]), await guardReplacements(network, urn, find)];
+  return [keepUrns(find, scopeBelow(urn)), await guardReplacements(network, urn, find)];
 }
 
 type FindDeployed = (child: { readonly type: string; readonly name: string }) => StateResources[number] | undefined;
@@ -35,10 +33,10 @@ type FindDeployed = (child: { readonly type: string; readonly name: string }) =>
  * resources, and then delete the old ones, which are the same objects.
  */
 const keepUrns =
-  (find: FindDeployed): pulumi.ResourceTransformation =>
+  (find: FindDeployed, scope: string): pulumi.ResourceTransformation =>
   (child) => {
     const former = find(child)?.urn;
-    if (former === undefined) return undefined;
+    if (former === undefined || former.startsWith(scope)) return undefined;
     return { props: child.props, opts: { ...child.opts, aliases: [...(child.opts.aliases ?? []), former] } };
   };
 

@@ -46,9 +46,16 @@ export function childNamesOf(component: string, state: StateResources, stackStat
 /** Returns the start of the URNs of a resource's descendants, which consists of the stack and the types of all parents. */
 export const scopeBelow = (urn: string): string => `${urn.split("::").slice(0, 3).join("::")}$`;
 
-/** Returns the start of the URNs of a network's resources as of the last update, or undefined if it is not deployed. */
-export const deployedScope = ([namespace]: StateResources): string | undefined =>
-  namespace && scopeBelow(namespace.urn).replace(/[^$]+\$$/, "");
+/**
+ * Returns everything that the last update has left below a network's component, including nested components and objects outside
+ * the namespace. After an unfinished move to another parent, some of these resources are still below the former one.
+ */
+export function childrenInState(state: StateResources, stackState: StateResources): StateResources {
+  const scopes = new Set(
+    state.flatMap(({ urn }) => /^.*orrery:(index:Network|components:Simulation)\$/.exec(urn)?.[0] ?? []),
+  );
+  return stackState.filter(({ urn }) => [...scopes].some((scope) => urn.startsWith(scope)));
+}
 
 const membersSchema = z.array(endpointSchema);
 
@@ -58,15 +65,15 @@ const membersSchema = z.array(endpointSchema);
  */
 export function membersInState(state: StateResources, stackState: StateResources): readonly Endpoint[] {
   const namespace = metadataOf(state[0] ?? {}).name;
-  const outputs = stackState.map((one) => ({ ...one, outputs: Object(one.outputs) }));
   const { prefix } = childNamesOf("", state, stackState);
-  const ofSystem = outputs.find(
-    ({ urn, name, outputs }) =>
-      urn.startsWith(`${deployedScope(state)}`) && name === `${prefix}network` && outputs.endpoints,
-  );
-  const ofNetwork = outputs.find(({ type, outputs }) => type.startsWith("orrery:") && outputs.namespace === namespace);
+  const ofSystem = childrenInState(state, stackState)
+    .filter(({ type, name }) => name === `${prefix}network` && !type.startsWith("kubernetes:"))
+    .map(({ outputs }) => Object(outputs).endpoints);
+  const ofNetwork = stackState
+    .filter(({ type, outputs }) => type.startsWith("orrery:") && Object(outputs).namespace === namespace)
+    .map(({ outputs }) => Object(outputs).members);
   return (
-    membersSchema.safeParse(ofSystem?.outputs.endpoints).data ?? membersSchema.parse(ofNetwork?.outputs.members ?? [])
+    [...ofSystem, ...ofNetwork].map((one) => membersSchema.safeParse(one).data).find((one) => one !== undefined) ?? []
   );
 }
 

@@ -110,6 +110,24 @@ describe("updates", () => {
     expect(objectUrns(renamed)).toEqual(objectUrns(deployed));
   });
 
+  test("each object gets an alias under another parent, also after an interrupted move", async () => {
+    // The URNs of mocks name only the direct parent.
+    const below = (parents: string, one: RenderedResource) => ({
+      ...one,
+      urn: one.urn.replace(/::orrery::(orrery:index:Network\$)?/, () => `::orrery::${parents}orrery:index:Network$`),
+    });
+    const deployed = await preview(() => new Network("chain", { file, rootSecret }));
+    const moved = ofKind(deployed, "Namespace").map((one) => below("team:index:Testnet$", one));
+    const remaining = deployed.filter(({ inputs }) => inputs.kind !== "Namespace").map((one) => below("", one));
+    const aliases: unknown[] = [];
+    const record: pulumi.ResourceTransformation = ({ opts }) => void aliases.push(...(opts.aliases ?? []));
+    await preview(() => {
+      const parent = new pulumi.ComponentResource("team:index:Testnet", "testnet");
+      new Network("chain", { file, rootSecret }, { parent, transformations: [record] });
+    }, [...moved, ...remaining]);
+    expect(aliases).toEqual(expect.arrayContaining(objectUrns(remaining)));
+  });
+
   test("a change that would lose data is refused", async () => {
     const withStorage = (size: string) => () =>
       new Network("chain", { file, rootSecret, set: { "network.volume.storage": size } });
