@@ -33,7 +33,8 @@ export type { ObservabilityArgs } from "../components/observability/observabilit
 export { QuorumNetwork } from "../components/quorum/quorum.ts";
 export { Network } from "./pulumi/network.ts";
 export type { NetworkInputs } from "./pulumi/network-inputs.ts";
-export { Run, type RunInputs } from "./pulumi/run.ts";
+export { Run } from "./pulumi/run.ts";
+export type { RunInputs } from "./pulumi/run-inputs.ts";
 export { Simulation, type SimulationArgs } from "./pulumi/simulation.ts";
 
 registerBuiltInCheckers();

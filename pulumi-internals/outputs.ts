@@ -29,6 +29,27 @@ export async function knownValue<Value>(input: Value): Promise<pulumi.Unwrap<Val
 
 export const unknownOutput = <Value>(): pulumi.Output<Value> => pulumi.output(pulumi.unknown) as never;
 
+type Release<Value> = Promise<{ readonly value: pulumi.Input<Value> } | undefined>;
+
+/**
+ * Returns an output that has a value only if `release` resolves to one. Otherwise it is unknown, and `apply` never calls
+ * its function. Pulumi would store an unknown stack output as a placeholder. It exports through `apply`, so the result of
+ * `apply` is undefined instead, and a failed update keeps the earlier value.
+ */
+export function withheldOutput<Value>(
+  release: Release<Value>,
+  absent: unknown = unknownOutput(),
+): pulumi.Output<Value> {
+  const output = pulumi.output<unknown>(release.then((released) => (released === undefined ? absent : released.value)));
+  const apply = (...args: unknown[]) => {
+    const applied = release.then(
+      (released) => released && { value: Object(pulumi.output(released.value)).apply(...args) },
+    );
+    return withheldOutput(applied, Promise.resolve(undefined));
+  };
+  return Object.assign(output, { apply }) as unknown as pulumi.Output<Value>;
+}
+
 /** A provider has an output for each of its arguments, although its type declares none. */
 export function providerSetting(provider: pulumi.ProviderResource, name: string): pulumi.Output<string | undefined> {
   const output: pulumi.Output<string> = Reflect.get(provider, name) ?? pulumi.output(undefined);

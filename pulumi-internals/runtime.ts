@@ -1,3 +1,4 @@
+import { AsyncLocalStorage } from "node:async_hooks";
 import * as pulumi from "@pulumi/pulumi";
 import * as settings from "@pulumi/pulumi/runtime/settings.js";
 import * as state from "@pulumi/pulumi/runtime/state.js";
@@ -9,11 +10,19 @@ interface RuntimeInternals {
   getStore(): { readonly supportsResourceHooks: boolean; readonly settings: { engine?: object } };
   /** Waits for the pending registrations of the current program. */
   waitForRPCs(): Promise<void>;
+  /** Waits until the engine knows the transforms that the program has registered. */
+  awaitStackRegistrations(): Promise<void>;
   _reset(): void;
 }
 
 const runtime = { ...state, ...settings } as unknown as RuntimeInternals;
-export const { withLocalStorage, waitForRPCs } = runtime;
+export const { withLocalStorage, waitForRPCs, awaitStackRegistrations } = runtime;
+
+/** Returns an object that identifies the current program, of which one process can run several. */
+export const currentProgram = (): object => runtime.getStore();
+
+/** Returns a parent for a resource that the dependents of that parent must not wait for. */
+export const parentByUrn = (urn: string): pulumi.Resource => new (Object(pulumi).DependencyResource)(urn);
 
 const accept = (_request: unknown, respond: () => void): void => respond();
 /** The engine of a mocked program that runs inside a real one, which logs the same messages itself. */
@@ -42,10 +51,13 @@ const unimplemented = 12;
  * @returns undefined if the CLI (before version 3.182) or the language host has no hooks
  */
 export async function registerHook(
-  ...args: ConstructorParameters<typeof pulumi.ResourceHook>
+  name: string,
+  callback: pulumi.ResourceHookFunction,
+  options?: pulumi.ResourceHookOptions,
 ): Promise<pulumi.ResourceHook | undefined> {
   if (!runtime.getStore().supportsResourceHooks) return undefined;
-  const hook = new pulumi.ResourceHook(...args);
+  // The callback must run with the runtime state of its own program.
+  const hook = new pulumi.ResourceHook(name, AsyncLocalStorage.bind(callback), options);
   try {
     await Object(hook).__registered;
     return hook;

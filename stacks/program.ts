@@ -20,6 +20,7 @@ export async function deployExperiment(loaded: LoadedExperiment, more: Pick<Netw
   const request = { ...(await configuredNetwork(loaded)), ...more };
   const network = new NetworkResource(simulationType, "simulation", {
     declare: (parent) => declareNetwork(parent, "simulation", request),
+    isAwaited: true,
   });
   await AsyncComponent.finished(network).catch((error: Error) =>
     Promise.reject(error instanceof pulumi.RunError ? (error.cause ?? error) : error),

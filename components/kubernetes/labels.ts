@@ -58,3 +58,6 @@ export const orreryLabelSelector = `${partOf.label}=${partOf.value}`;
 /** Returns the label selector string that matches all objects of an experiment. */
 export const experimentLabelSelector = (experiment: string): string =>
   `${instanceLabel}=${experiment},${orreryLabelSelector}`;
+
+/** The annotation with the hash of the inputs that a `Network` has declared for an object. */
+export const declaredAnnotation = "orrery.dev/declared";

@@ -1,5 +1,6 @@
 import { namespaceOf } from "../../components/names.ts";
 import { messageOf } from "../../schema/errors.ts";
+import type { Environment } from "../../schema/results/environment.ts";
 import { coreApi, kubeConfigOf } from "../../targets/kube-client.ts";
 import type { ReadyCluster } from "../../targets/module.ts";
 import type { RunHost } from "./deploy/run-deployment.ts";
@@ -17,13 +18,18 @@ import type { RunContext, RunRequest } from "./request.ts";
 export interface HostedRun extends RunContext, Pick<RunRequest, "drift"> {
   readonly target: ReadyCluster;
   readonly journal: RunJournal;
+  /** The content that the caller has verified, which the run's folder records. */
+  readonly verified?: Pick<Environment, "tested" | "data">;
 }
 
 /** Runs the deploy, load, collect and judge stages, and records their progress in the run's journal. */
 export async function executeOnHost(host: RunHost, request: HostedRun): Promise<RunOutcome> {
   const { loaded, run, journal, reporter } = request;
   const { connection } = request.target;
-  const description = describeRun(loaded, request.target, { commit: await projectCommit(request, reporter) });
+  const description = describeRun(loaded, request.target, {
+    ...request.verified,
+    commit: await projectCommit(request, reporter),
+  });
   const deployment = new RunDeployment({ ...request, reporter: journal.reporter, connection, description, host });
   let hasSucceeded = false;
   const recording = new AbortController();

@@ -12,7 +12,7 @@ import { experimentLoader, objectLoader, writtenFormOf } from "../../schema/load
 import type { InputResolver } from "../../stacks/component/inputs.ts";
 import { overridesOf } from "../overrides.ts";
 
-/** The arguments of a `Network`. Each one after `name` overrides a field of the experiment. */
+/** The arguments of a `Network`. Most of them override a field of the experiment. */
 export interface NetworkInputs {
   /** The path of the experiment file, or the paths of Keramik's Network and Simulation files. */
   readonly file?: string | readonly string[];
@@ -30,6 +30,8 @@ export interface NetworkInputs {
   readonly set?: Readonly<Record<string, pulumi.Input<unknown>>>;
   /** 32 bytes in hex, from which Orrery derives its keys. @default generated once, and kept as a secret in the state */
   readonly rootSecret?: pulumi.Input<string>;
+  /** Each new value, such as a date, replaces the network with a new one and deletes its data. */
+  readonly discardData?: string | undefined;
 }
 
 export const networkArguments = {
@@ -41,6 +43,7 @@ export const networkArguments = {
   env: true,
   set: true,
   rootSecret: true,
+  discardData: true,
 } as const;
 
 export type Fields = Readonly<Record<string, unknown>>;

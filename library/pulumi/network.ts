@@ -2,11 +2,12 @@ import * as pulumi from "@pulumi/pulumi";
 import pLimit from "p-limit";
 import { namespaceOf } from "../../components/names.ts";
 import { isMocked } from "../../pulumi-internals/runtime.ts";
+import type { StateResources } from "../../pulumi-internals/stack-state.ts";
 import { fileInputError, formatProblem } from "../../schema/errors.ts";
 import type { Experiment } from "../../schema/experiment.ts";
 import type { ComponentSteps } from "../../stacks/component/async-component.ts";
 import { throwForPulumi } from "../../stacks/component/async-component.ts";
-import type { DeclaredNetwork } from "../../stacks/component/declare-network.ts";
+import type { DeclaredNetwork, RunSupport } from "../../stacks/component/declare-network.ts";
 import { declareNetwork } from "../../stacks/component/declare-network.ts";
 import { InputResolver } from "../../stacks/component/inputs.ts";
 import { NetworkResource } from "../../stacks/component/network-resource.ts";
@@ -15,22 +16,32 @@ import type { ChosenCluster } from "./cluster.ts";
 import type { Fields, NetworkInputs, NetworkLoader } from "./network-inputs.ts";
 import { loaderOf, networkArguments } from "./network-inputs.ts";
 
-export interface PreparedNetwork extends DeclaredNetwork, Pick<ChosenCluster, "facts"> {
+/** The parts of a network that are known before it is declared. */
+export interface NetworkContent extends Pick<ChosenCluster, "chosen"> {
   readonly load: NetworkLoader;
+  readonly inputs: InputResolver;
+  readonly discardToken: string | undefined;
+}
+
+export interface PreparedNetwork extends DeclaredNetwork, Omit<NetworkContent, "inputs">, Pick<ChosenCluster, "facts"> {
   /** Repeats the checks on the cluster for the experiment of a run, whose drivers need capacity too. */
   checkRun(run: pulumi.Resource, experiment: Experiment): Promise<void>;
   /** Makes the runs take turns. */
   readonly inOrder: ReturnType<typeof pLimit>;
 }
 
-interface AnnouncedRun {
+export interface AnnouncedRun {
   readonly name: string;
+  /** The faults and actions, which decide what is deployed besides the members. */
   readonly fields: Fields;
+  readonly removesMembers: boolean;
+  needsNewNetwork(network: NetworkContent, rootSecret: string | undefined, state: StateResources): Promise<boolean>;
 }
 
-/** The faults and actions of each network's runs, which decide what is deployed besides the members. */
+/** The runs of each network that the program has declared so far. */
 export const announcedRuns = new WeakMap<pulumi.Resource, AnnouncedRun[]>();
 
+const newNetworkAdvice = "set `discardData` to a new value, which replaces this network and deletes its data";
 const ttlWarning = "`ttl` has no effect in a Network. Pulumi keeps the network until you remove it from the program.";
 
 /** Returns a resource's name in the form that Kubernetes accepts. */
@@ -72,7 +83,8 @@ async function declare(
   const load = await loaderOf(name, args, inputs);
   const loaded = load();
   for (const warning of loaded.warnings) await pulumi.log.warn(formatProblem(warning), parent);
-  const experiment = await withAnnouncedRuns(loaded.experiment, announcedRuns.get(parent) ?? [], load, inputs);
+  const runs = [...(announcedRuns.get(parent) ?? [])];
+  const experiment = await withAnnouncedRuns(loaded.experiment, runs, load, inputs);
   if (experiment.ttl !== undefined) await pulumi.log.warn(ttlWarning, parent);
   // These modules load slowly.
   const { chooseCluster } = await import("./cluster.ts");
@@ -83,13 +95,17 @@ async function declare(
     parent,
   });
   const targetOf = async () => cluster.chosen;
+  const content = { chosen: cluster.chosen, load, inputs, discardToken: args.discardData };
+  const needsNewNetwork: RunSupport["needsNewNetwork"] = async (rootSecret, state) =>
+    (await Promise.all(runs.map((run) => run.needsNewNetwork(content, rootSecret, state)))).includes(true);
   const network = await declareNetwork(parent, name, {
     ...cluster,
-    checks: componentChecks({ resource: parent, targetOf, hasDrivers: false }),
+    checks: componentChecks({ resource: parent, targetOf, newNetworkAdvice, hasDrivers: false }),
     loaded: { ...loaded, experiment },
     rootSecret: args.rootSecret === undefined ? undefined : pulumi.secret(args.rootSecret),
     dependsOn: opts.dependsOn,
     inputs,
+    forRuns: { discardToken: args.discardData, needsNewNetwork, keepsScale: runs.some((run) => run.removesMembers) },
   });
   const checkRun: PreparedNetwork["checkRun"] = async (resource, ofRun) => {
     if (!network.isCheckedOnCluster) return;
@@ -97,7 +113,7 @@ async function declare(
     const checks = componentChecks({ resource, targetOf, hasDrivers: true });
     await checks.onCluster({ plan, isDeployed: true, members: () => [] }, network.target);
   };
-  return { ...network, facts: cluster.facts, load, checkRun, inOrder: pLimit(1) };
+  return { ...network, ...content, facts: cluster.facts, checkRun, inOrder: pLimit(1) };
 }
 
 /** Adds the faults and actions of all runs to an experiment, so that its deployment supports them. */

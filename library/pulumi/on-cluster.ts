@@ -7,27 +7,20 @@ import { join, resolve } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import { conclusion } from "../../analysis/report/conclusion.ts";
 import { upgradesMembers } from "../../components/workload/run-spec.ts";
-import { workloadObjects, workloadRunType } from "../../components/workload/workload-run.ts";
+import { workloadRunType } from "../../components/workload/workload-run.ts";
 import { storeNetworkDescription } from "../../engine/network/cluster/network-description.ts";
-import type { RunPlace } from "../../engine/network/cluster/run-objects.ts";
-import { removeRunObjects } from "../../engine/network/cluster/run-objects.ts";
-import type { DriftedObject } from "../../engine/network/drift/find-drift.ts";
 import { describeDrift, findDrift, requireAllowedDrift } from "../../engine/network/drift/find-drift.ts";
-import { restoreObjects } from "../../engine/network/drift/restore.ts";
-import { waitForRollouts } from "../../engine/network/drift/rollouts.ts";
+import type { AppliedResource } from "../../engine/network/drift/live-objects.ts";
 import { hasUpgradedMembers } from "../../engine/network/pulumi/namespaces.ts";
 import { textRedactor } from "../../engine/run/collect/redact.ts";
 import { withStartupWatch } from "../../engine/run/deploy/deploy.ts";
-import type { RunHost } from "../../engine/run/deploy/run-deployment.ts";
-import { executeOnHost } from "../../engine/run/execute.ts";
 import { finishRun } from "../../engine/run/finish.ts";
 import { describeRun, readDescription, storeDescription } from "../../engine/run/journal/description.ts";
-import { openJournal } from "../../engine/run/journal/journal.ts";
 import { projectCommit } from "../../engine/run/journal/project-commit.ts";
 import type { RunOutcome } from "../../engine/run/judge/judge.ts";
 import { judgeRun } from "../../engine/run/judge/judge.ts";
 import type { RunContext } from "../../engine/run/request.ts";
-import { newRunId, placeOf } from "../../engine/run/request.ts";
+import { placeOf } from "../../engine/run/request.ts";
 import type { DriftPolicy } from "../../engine/session.ts";
 import { knownValue } from "../../pulumi-internals/outputs.ts";
 import { resourcesInState } from "../../pulumi-internals/stack-state.ts";
@@ -44,7 +37,7 @@ import type { ReadyCluster } from "../../targets/module.ts";
 import { sessionFor } from "./session.ts";
 import type { VerdictOptions } from "./verdict.ts";
 
-interface ComponentRun extends VerdictOptions {
+export interface ComponentRun extends VerdictOptions {
   readonly resource: pulumi.Resource;
   readonly network: DeclaredNetwork;
   readonly loaded: LoadedExperiment;
@@ -59,6 +52,8 @@ const whenDeployed = ({ children }: DeclaredNetwork) => knownValue(children.map(
 export async function superviseDeployment({ resource, network, loaded }: ComponentRun): Promise<void> {
   const connection = await clusterOf(network.target);
   if (connection === undefined) return;
+  // The pods of a network that is being replaced may well be failing.
+  if (network.isRenewed) await knownValue(network.namespace);
   const session = sessionFor(resource);
   await withStartupWatch({ ...session, connection, loaded }, session.signals.command, async (signals, images) => {
     for (const image of [
@@ -84,29 +79,6 @@ export async function describeForSaving({ resource, network, loaded }: Component
   }
 }
 
-/** Starts a run on a deployed network, and judges it. */
-export async function startAndJudge(inputs: ComponentRun) {
-  const { network, drift } = inputs;
-  const request = await contextOf(inputs, newRunId(new Date()));
-  const { results, loaded, run, reporter } = request;
-  const place = placeOf(request);
-  const host: RunHost = {
-    rootSecret: async () => String(await knownValue(network.rootSecret)),
-    drift: () => allowedDifferences(network, request, drift === "allow"),
-    async prepare() {
-      await removeRunObjects(place);
-      if (drift === "restore") {
-        await restoreObjects(place, await driftOf(network, place), request);
-        await waitForRollouts(place, request);
-      }
-      const objects = await knownValue(workloadObjects(network.workloadOf(loaded.experiment, run)));
-      return { objects: objects ?? [], followsSuccess: false };
-    },
-  };
-  const journal = await openJournal(results, loaded, run, reporter);
-  return verdictOf(await executeOnHost(host, { ...request, journal, drift }));
-}
-
 /** Judges a run whose Job Pulumi creates. Its description comes first, so that `orrery collect` works after an interruption. */
 export async function judgeDeclaredRun(inputs: ComponentRun, run: string) {
   const { network, requirePass = false } = inputs;
@@ -130,7 +102,7 @@ export async function judgeDeclaredRun(inputs: ComponentRun, run: string) {
   return verdictOf(outcome);
 }
 
-async function contextOf({ resource, network, loaded, facts, results = "results" }: ComponentRun, run: string) {
+export async function contextOf({ resource, network, loaded, facts, results = "results" }: ComponentRun, run: string) {
   const connection = await clusterOf(network.target);
   if (connection === undefined) throw new RunFailure("a run needs a provider that deploys to a cluster");
   await mkdir(results, { recursive: true });
@@ -145,24 +117,27 @@ async function contextOf({ resource, network, loaded, facts, results = "results"
   };
 }
 
-/** The state is read again, because this update has changed it. The plugin keeps an object's inputs among its outputs. */
-async function driftOf({ name }: DeclaredNetwork, { config, namespace }: RunPlace): Promise<DriftedObject[]> {
-  const resources = stateOfNetwork(await resourcesInState(), name, namespace).map(({ outputs, ...resource }) => ({
-    ...resource,
+/** Returns the objects of a network as Pulumi has applied them. The plugin keeps an object's inputs among its outputs. */
+export async function appliedResourcesOf(
+  { name, tracker }: DeclaredNetwork,
+  namespace: string,
+): Promise<AppliedResource[]> {
+  if (tracker !== undefined) return tracker.applied();
+  return stateOfNetwork(await resourcesInState(), name, namespace).map(({ type, outputs }) => ({
+    type,
     outputs: Object(outputs),
     inputs: Object(Object(outputs)[inputsField]),
-    isExternal: false,
   }));
-  return await findDrift(config, resources);
 }
 
-async function allowedDifferences(
+export async function allowedDifferences(
   network: DeclaredNetwork,
   request: RunContext,
   isAllowed: boolean,
 ): Promise<string[]> {
   const place = placeOf(request);
-  const differences = describeDrift(await driftOf(network, place)).map(textRedactor(network.inputs.secretImages));
+  const drift = await findDrift(place.config, await appliedResourcesOf(network, place.namespace));
+  const differences = describeDrift(drift).map(textRedactor(network.inputs.secretImages));
   // The Job of a declared run has ended by now, so its own upgrade is expected.
   const isOwnUpgrade =
     network.children.some(({ type }) => type === workloadRunType) && upgradesMembers(request.loaded.experiment);
@@ -174,7 +149,7 @@ async function allowedDifferences(
   return differences;
 }
 
-const verdictOf = ({ summary, reports }: RunOutcome) => ({
+export const verdictOf = ({ summary, reports }: RunOutcome) => ({
   verdict: summary.verdict,
   conclusion: conclusion(summary),
   metrics: JSON.stringify(summary.metrics),

@@ -6,6 +6,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { knownValue } from "../../pulumi-internals/outputs.ts";
 import { requireOneSdk } from "../../pulumi-internals/sdk-copies.ts";
 import { AsyncComponent } from "../../stacks/component/async-component.ts";
+import { programState } from "../../stacks/component/hold-back.ts";
 import { sourceRoot } from "../../toolchain/source-root.ts";
 import { Network, Run } from "../components.ts";
 
@@ -18,6 +19,9 @@ pulumi.runtime.registerResourceModule("orrery", "index", {
   construct: (name, type, urn) => networks.get(urn) ?? new pulumi.ComponentResource(type, name, {}, { urn }),
 });
 
+/** `apply` turns a withheld value into an absent one. */
+const exported = (value: unknown) => (pulumi.Output.isInstance(value) ? value.apply((known) => known) : value);
+
 async function construct(name: string, type: string, inputs: pulumi.Inputs, options: pulumi.ComponentResourceOptions) {
   if (!Object.hasOwn(resources, type)) throw new Error(`the package orrery has no resource ${type}`);
   requireOneSdk();
@@ -25,8 +29,11 @@ async function construct(name: string, type: string, inputs: pulumi.Inputs, opti
   const component =
     type === "orrery:index:Run" ? new Run(name, { ...inputs, network }, options) : new Network(name, inputs, options);
   await AsyncComponent.finished<unknown>(component);
+  // The program cannot see an error in this process, so the call itself must fail.
+  const [failure] = programState().failures.keys();
+  if (failure !== undefined) throw failure;
   if (component instanceof Network) networks.set(await knownValue(component.urn), component);
-  const outputs = Object.keys(resources[type].properties).map((key) => [key, Reflect.get(component, key)]);
+  const outputs = Object.keys(resources[type].properties).map((key) => [key, exported(Reflect.get(component, key))]);
   return { urn: component.urn, state: Object.fromEntries(outputs) };
 }
 

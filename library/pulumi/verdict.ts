@@ -1,4 +1,4 @@
-/** Keeps a verdict in the stack's state, and fails the update unless it is a pass. See docs/decisions/0052-a-run-is-a-component.md. */
+/** Keeps the verdict of a `Simulation` in the stack's state. Its run is a Job that Pulumi itself creates, once for each ID. */
 
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
@@ -71,8 +71,12 @@ export async function declareVerdict({
   return result;
 }
 
-const verdictText = ({ verdict, conclusion, report }: StoredVerdict): string =>
-  `${withVerdict(verdict, conclusion)} See ${report}`;
+export const verdictText = ({
+  verdict,
+  conclusion,
+  report,
+}: Pick<StoredVerdict, "verdict" | "conclusion" | "report">) =>
+  `${withVerdict(verdict, conclusion)}${report === "" ? "" : ` See ${report}`}`;
 
 async function showVerdict(result: StoredVerdict | undefined, resource: pulumi.Resource): Promise<void> {
   if (result === undefined) await pulumi.log.info("the update starts a new run; a preview sends no load", resource);

@@ -12,6 +12,22 @@ export type ProjectCommit = z.output<typeof projectCommitSchema>;
 export const substituteSchema = z.strictObject({ program: z.string(), replaces: z.string() });
 export type Substitute = z.output<typeof substituteSchema>;
 
+/** The content that a run has tested. A stored verdict applies only as long as all of it is unchanged. */
+export const testedSchema = z.strictObject({
+  /** The hash of the experiment, including its mounted files. */
+  experiment: z.string(),
+  /** The digests of the images of all versions, of the project's code and of the initial data. */
+  programs: z.record(z.string(), z.string()),
+  /** The hash of the secret variables and the triggers. */
+  inputs: z.string().optional(),
+  /** The hash of the network's Kubernetes objects. */
+  objects: z.string().optional(),
+  drift: z.enum(["refuse", "restore", "allow"]),
+  /** True if the run had to start on a new network. */
+  fresh: z.boolean(),
+});
+export type Tested = z.output<typeof testedSchema>;
+
 /** The environment of a run: its cluster, nodes and images. The summary includes it unchanged. */
 export const environmentSchema = z.strictObject({
   target: z.string(),
@@ -44,6 +60,10 @@ export const environmentSchema = z.strictObject({
   networksBeside: z.int().optional(),
   /** The differences between the network and its experiment that the user has allowed; absent if there were none. */
   drift: z.array(z.string()).optional(),
+  /** The content that the verdict applies to; absent unless a Pulumi resource stores the verdict. */
+  tested: testedSchema.optional(),
+  /** Whether the network was created for this run or had older data; absent if `tested` is. */
+  data: z.enum(["new", "kept"]).optional(),
   versions: z.record(z.string(), z.string()),
   /** Runs of earlier versions may have "orrery", a substitute for Pulumi's official plugin. */
   kubernetesPlugin: z.enum(["official", "orrery"]),

@@ -13,6 +13,8 @@ interface GuardedNetwork {
   /** The network's resources, as of the last update. */
   readonly state: StateResources;
   readonly stackState: StateResources;
+  /** True if the update replaces the network on purpose. */
+  readonly isRenewed: boolean;
   connect(): Promise<KubeConfig | undefined>;
 }
 
@@ -23,7 +25,7 @@ export async function dataGuards(network: GuardedNetwork): Promise<pulumi.Resour
   const deployed = new Map(children.map((one) => [`${one.type}::${one.name}`, one]));
   const find: FindDeployed = ({ type, name }) => deployed.get(`${type}::${name}`);
   const urn = String(await knownValue(network.parent.urn));
-  return [keepUrns(find, scopeBelow(urn)), await guardReplacements(network, urn, find)];
+  return [keepUrns(find, scopeBelow(urn)), ...(network.isRenewed ? [] : [await guardReplacements(network, urn, find)])];
 }
 
 type FindDeployed = (child: { readonly type: string; readonly name: string }) => StateResources[number] | undefined;

@@ -1,30 +1,27 @@
 /** Declares a network so that an update keeps its data. Orrery's own program and the public components all use this. */
 
-import { randomBytes } from "node:crypto";
 import * as pulumi from "@pulumi/pulumi";
 import type { ClusterTarget, TargetTraits } from "../../components/cluster-target.ts";
-import { isRootSecret } from "../../components/kubernetes/identity.ts";
-import type { Program } from "../../components/kubernetes/program.ts";
 import { namespaceOf } from "../../components/names.ts";
 import type { DeploymentPlan } from "../../components/plan.ts";
 import type { SimulationArgs } from "../../components/simulation.ts";
 import { declareSimulation } from "../../components/simulation.ts";
 import { bundleProjectCode } from "../../components/systems.ts";
 import { knownValue, unknownOutput } from "../../pulumi-internals/outputs.ts";
-import { isMocked } from "../../pulumi-internals/runtime.ts";
 import type { StateResources } from "../../pulumi-internals/stack-state.ts";
 import { resourcesInState } from "../../pulumi-internals/stack-state.ts";
-import { EnvironmentError } from "../../schema/errors.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
 import type { Endpoint } from "../../schema/run/spec.ts";
 import type { TransferOptions } from "../restore/transfer-progress.ts";
-import { sampleSecret } from "../sample.ts";
 import { dataGuards } from "./data-guards.ts";
 import { volumeFiller } from "./initial-data.ts";
 import { InputResolver, inputSecretPath } from "./inputs.ts";
-import { childNamesOf, dataInState, membersInState, rootSecretName, stateOfNetwork } from "./network-state.ts";
+import { childNamesOf, membersInState, stateOfNetwork } from "./network-state.ts";
 import { clusterOf, withMutableConfigMaps } from "./provider-access.ts";
+import { planRenewal } from "./renewal.ts";
+import { keepRootSecret, storedRootSecret } from "./root-secret.ts";
 import { planFromState, planOnVolumes } from "./stored-data.ts";
+import { ObjectTracker } from "./tracked-objects.ts";
 import { withholdHosts } from "./withheld-hosts.ts";
 
 export interface NetworkRequest extends Omit<SimulationArgs, "experiment" | "target" | "rootSecret"> {
@@ -41,6 +38,16 @@ export interface NetworkRequest extends Omit<SimulationArgs, "experiment" | "tar
   readonly dependsOn?: pulumi.ResourceOptions["dependsOn"];
   /** Reports and interrupts the filling of volumes. By default, Pulumi prints the progress. */
   readonly transfer?: TransferOptions | undefined;
+  /** Present if runs are going to verify the network, and may request a new one. */
+  readonly forRuns?: RunSupport;
+}
+
+export interface RunSupport {
+  readonly discardToken: string | undefined;
+  /** Returns true if a run must start on a new network. The root secret is undefined if a preview does not know it. */
+  needsNewNetwork(rootSecret: string | undefined, stackState: StateResources): Promise<boolean>;
+  /** True if a run removes the members, which a later update must not start again. */
+  readonly keepsScale: boolean;
 }
 
 /** The state of a network whose deployment is about to be checked. */
@@ -69,7 +76,17 @@ export async function declareNetwork(parent: pulumi.Resource, component: string,
   const isPreview = pulumi.runtime.isDryRun();
   // A preview that lacks values cannot decide whether they have changed, so it leaves the checks to the update.
   const checks = inputs.hasUnknowns && isDeployed ? undefined : request.checks;
-  const fromState = planFromState(loaded, traits, state);
+  const { forRuns } = request;
+  const { isRenewed, transformations: ofRenewal } = await planRenewal(
+    state,
+    forRuns && {
+      token: forRuns.discardToken,
+      isNeeded: async () =>
+        await forRuns.needsNewNetwork(await knownValue(request.rootSecret ?? storedRootSecret(state)), stackState),
+    },
+  );
+  const keepsData = isDeployed && !isRenewed;
+  const fromState = planFromState(loaded, traits, keepsData ? state : []);
   const recorded = inputs.hasUnknowns ? { ...fromState, changes: [] } : fromState;
   const members = () => membersInState(state, stackState);
   await checks?.ofPlan({ plan: recorded, isDeployed, members });
@@ -80,18 +97,20 @@ export async function declareNetwork(parent: pulumi.Resource, component: string,
     const cluster = await clusterOf(target);
     return cluster && (await import("../../targets/kube-client.ts")).kubeConfigOf(cluster);
   };
-  const { plan, prepare } = await planOnVolumes(loaded, recorded, isDeployed ? connect : undefined);
+  const { plan, prepare } = await planOnVolumes(loaded, recorded, keepsData ? connect : undefined);
   const awaitsSecrets = isPreview && (await hasPendingResource(request.dependsOn));
   const isFirstPreview = isPreview && !isDeployed;
   const isCheckedOnCluster = !isFirstPreview && !awaitsSecrets;
   if (isCheckedOnCluster) await checks?.onCluster({ plan, isDeployed, members }, target);
 
   // The cluster changes only from here on.
-  if (!isPreview) await prepare();
+  if (!isPreview && !inputs.hasUnknowns) await prepare();
   const fillVolumes = request.fillVolumes ?? volumeFiller(plan, connect, request.transfer);
 
   const children: pulumi.ResourceTransformationArgs[] = [];
-  const guardsData = request.checks === undefined ? [] : await dataGuards({ parent, state, stackState, connect });
+  const guardsData =
+    request.checks === undefined ? [] : await dataGuards({ parent, state, stackState, connect, isRenewed });
+  const tracker = forRuns && (await ObjectTracker.create(parent, state));
   const ofConfigMaps = await withMutableConfigMaps(name, target.provider, parent);
   const declared = declareSimulation(parent, name, {
     deployed: { ...plan.deployed, keepsSizes: isPreview },
@@ -109,34 +128,35 @@ export async function declareNetwork(parent: pulumi.Resource, component: string,
       withholdHosts(plan, state, connect),
       (child) => void children.push(child),
       inputs.transformation,
+      ...(tracker === undefined ? [] : [tracker.transformation]),
+      ...ofRenewal,
+      ...(forRuns?.keepsScale && keepsData ? [ignoreScale] : []),
     ],
   });
-  return { ...declared, name, plan, target, state, inputs, children, ofConfigMaps, isCheckedOnCluster };
+  tracker?.useRootSecret(declared.rootSecret);
+  return {
+    ...declared,
+    name,
+    plan,
+    target,
+    state,
+    inputs,
+    children,
+    ofConfigMaps,
+    isCheckedOnCluster,
+    isRenewed,
+    tracker,
+  };
 }
+
+const ignoreScale: pulumi.ResourceTransformation = ({ type, props, opts }) =>
+  /:(StatefulSet|Deployment)$/.test(type)
+    ? { props, opts: pulumi.mergeOptions(opts, { ignoreChanges: ["spec.replicas"] }) }
+    : undefined;
 
 /** Returns true if a preview creates or replaces one of the resources, or does not know them. */
 async function hasPendingResource(dependsOn: NetworkRequest["dependsOn"] = []): Promise<boolean> {
   const resources = await knownValue(dependsOn);
   const ids = [resources ?? []].flat().flatMap((one) => (pulumi.CustomResource.isInstance(one) ? [one.id] : []));
   return resources === undefined || (await knownValue(ids)) === undefined;
-}
-
-/** Generates a root secret for a new network, and stores it in a Secret from which later updates read it. */
-function keepRootSecret(program: Program, state: StateResources): pulumi.Output<string> {
-  const value = isMocked() ? sampleSecret : storedOrNewRootSecret(state);
-  const secret = program.secret(rootSecretName, rootSecretName, { value: pulumi.secret(value) });
-  // No key may exist before the secret that it is derived from is stored.
-  return pulumi.secret(secret.urn.apply(() => value));
-}
-
-function storedOrNewRootSecret(state: StateResources): string {
-  const stored = dataInState(state, "Secret", rootSecretName);
-  const hasMembers = state.some(({ type }) => type.endsWith(":StatefulSet"));
-  if (stored === undefined && !hasMembers) return randomBytes(32).toString("hex");
-  const value = Buffer.from(stored?.value ?? "", "base64").toString();
-  if (isRootSecret(value)) return value;
-  throw new EnvironmentError(
-    "The stack's state lacks the root secret of the deployed network.",
-    "Pass the secret that it was deployed with as `rootSecret`, or remove the network from the program, which deletes its data.",
-  );
 }

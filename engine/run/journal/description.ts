@@ -24,6 +24,8 @@ const descriptionSchema = z.object({
       networkPolicyEnforced: true,
       commit: true,
       drift: true,
+      tested: true,
+      data: true,
     }).shape,
   ),
 });
@@ -39,7 +41,7 @@ const nameOf = (run: string): string => `description-${run}`;
 export function describeRun(
   { source, slot, experiment }: LoadedExperiment,
   { connection, versions, networkPolicyEnforced }: ReadyCluster,
-  facts: Pick<Environment, "commit" | "drift">,
+  facts: Pick<Environment, "commit" | "drift" | "tested" | "data">,
 ): RunDescription {
   const environment = {
     target: connection.name,

@@ -1,0 +1,39 @@
+/** Defines what a run tests. Its fingerprint is the only key for a stored verdict. */
+
+import { createHmac } from "node:crypto";
+import type { Experiment } from "../../../schema/experiment.ts";
+import { canonicalJson } from "../../../schema/files/canonical-json.ts";
+import type { Tested } from "../../../schema/results/environment.ts";
+import type { DriftPolicy } from "../../session.ts";
+import type { ChosenTarget } from "../prepare/target.ts";
+import { portableExperiment } from "./portable-experiment.ts";
+import { digestsOf } from "./program-digests.ts";
+
+interface TestSettings {
+  readonly drift?: DriftPolicy | undefined;
+  /** True if the run must start on a new network. */
+  readonly fresh?: boolean | undefined;
+  /** Values that the experiment does not contain, such as secret variables. */
+  readonly inputs?: unknown;
+  /** Keeps secrets from being guessed from a hash. It is needed if the experiment or `inputs` have any. */
+  readonly key?: string;
+}
+
+/** Returns a short hash of plain data. */
+export const fingerprintOf = (value: unknown, key = ""): string =>
+  createHmac("sha256", key).update(canonicalJson(value)).digest("hex").slice(0, 32);
+
+/** Describes the content that a run is going to test. The result is the same in every checkout. */
+export async function describeTested(
+  experiment: Experiment,
+  chosen: ChosenTarget,
+  { drift, fresh = false, inputs, key }: TestSettings,
+): Promise<Tested> {
+  return {
+    experiment: fingerprintOf(portableExperiment(experiment), key),
+    programs: await digestsOf(experiment, chosen),
+    ...(inputs !== undefined && { inputs: fingerprintOf(inputs, key) }),
+    drift: drift ?? "refuse",
+    fresh,
+  };
+}

@@ -1,0 +1,76 @@
+/** Verifies that the cluster runs what a program has declared. Pulumi can skip or fail any step and still continue. */
+
+import type { V1Pod, V1StatefulSet } from "@kubernetes/client-node";
+import { declaredAnnotation } from "../../../components/kubernetes/labels.ts";
+import { RunFailure } from "../../../schema/errors.ts";
+import { networkSelector } from "../../../schema/network/member-pods.ts";
+import type { DeclaredObject } from "../../../stacks/component/tracked-objects.ts";
+import { coreApi } from "../../../targets/kube-client.ts";
+import { mapLimited } from "../../../workloads/core/map-limited.ts";
+import type { RunPlace } from "../../network/cluster/run-objects.ts";
+import { findDrift } from "../../network/drift/find-drift.ts";
+import type { AppliedResource } from "../../network/drift/live-objects.ts";
+import { objectText, readLiveObject } from "../../network/drift/live-objects.ts";
+
+const concurrentReads = 16;
+
+/** @throws RunFailure unless every object has its declared inputs, and every pod has its current template */
+export async function requireDeclaredContent(
+  place: RunPlace,
+  objects: readonly DeclaredObject[],
+  applied: readonly AppliedResource[],
+): Promise<void> {
+  const { items: pods } = await coreApi(place.config).listNamespacedPod({
+    namespace: place.namespace,
+    labelSelector: networkSelector,
+  });
+  const ofObjects = await mapLimited(objects, (object) => differencesOf(place, object, pods), concurrentReads);
+  // `drift: "allow"` must not let another image take the place of the declared one.
+  const workloads = applied.filter(({ type }) => /:(StatefulSet|Deployment)$/.test(type));
+  const otherImages = (await findDrift(place.config, workloads)).flatMap(({ resource, fields = [] }) =>
+    fields
+      .filter(({ path }) => path.endsWith(".image"))
+      .map(({ path }) => `${objectText(resource)}: ${path} was changed by hand`),
+  );
+  const differences = [...ofObjects.flat(), ...otherImages, ...pods.flatMap(editedImage)];
+  if (differences.length === 0) return;
+  throw new RunFailure(
+    [
+      "the cluster does not run what the program declares, so a run would test something else:",
+      ...differences,
+      'Run `pulumi up --refresh` without --target and --exclude, and correct any resource that fails. `drift: "restore"` undoes changes by hand.',
+    ].join("\n    "),
+  );
+}
+
+async function differencesOf({ config }: RunPlace, { hash, ...inputs }: DeclaredObject, pods: readonly V1Pod[]) {
+  const name = `${inputs.kind} ${inputs.metadata.name}`;
+  const live = await readLiveObject(config, { type: "", inputs });
+  if (live === undefined) return [`${name} is missing`];
+  const applied = live.metadata?.annotations?.[declaredAnnotation];
+  if (applied === undefined) return [`${name} was not updated, or a transformation has removed its annotations`];
+  if (applied !== hash) return [`${name} was not updated`];
+  return inputs.kind === "StatefulSet" ? outdatedPods(live as V1StatefulSet, pods) : [];
+}
+
+/** A rollout that has failed, or that Pulumi did not wait for, leaves pods of the previous template. */
+function outdatedPods({ metadata, status }: V1StatefulSet, pods: readonly V1Pod[]): string[] {
+  if (status?.observedGeneration !== metadata?.generation)
+    return [`StatefulSet ${metadata?.name} has not been rolled out`];
+  return pods
+    .filter((pod) => pod.metadata?.ownerReferences?.some(({ uid }) => uid === metadata?.uid))
+    .filter((pod) => pod.metadata?.labels?.["controller-revision-hash"] !== status?.updateRevision)
+    .map((pod) => `pod ${pod.metadata?.name} runs an earlier revision`);
+}
+
+/** The image is the only part of a running pod that can be edited. Its creator then no longer manages that field. */
+function editedImage({ metadata }: V1Pod): string[] {
+  const editor = metadata?.managedFields?.find(
+    ({ fieldsV1 }) =>
+      !Object(fieldsV1)["f:metadata"]?.["f:ownerReferences"] &&
+      JSON.stringify(Object(fieldsV1)["f:spec"] ?? {}).includes('"f:image"'),
+  );
+  return editor === undefined
+    ? []
+    : [`pod ${metadata?.name} has an image that ${editor.manager} has set; delete the pod`];
+}

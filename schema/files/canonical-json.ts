@@ -1,0 +1,11 @@
+import { stringifyExactJson } from "./exact-numbers.ts";
+
+/** Returns JSON that does not depend on the order of keys, for hashes. */
+export const canonicalJson = (value: unknown): string => stringifyExactJson(withSortedKeys(value));
+
+function withSortedKeys(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(withSortedKeys);
+  if (typeof value !== "object" || value === null || Object.getPrototypeOf(value) !== Object.prototype) return value;
+  const keys = Object.keys(value).sort();
+  return Object.fromEntries(keys.map((key) => [key, withSortedKeys(Reflect.get(value, key))]));
+}

@@ -1,0 +1,115 @@
+/** Records what a program declares for a network and what Pulumi applies, so that a run can compare both with the cluster. */
+
+import { createHmac } from "node:crypto";
+import * as pulumi from "@pulumi/pulumi";
+import { declaredAnnotation } from "../../components/kubernetes/labels.ts";
+import { knownValue, unknownOutput } from "../../pulumi-internals/outputs.ts";
+import { isMocked, registerHook } from "../../pulumi-internals/runtime.ts";
+import type { StateResources } from "../../pulumi-internals/stack-state.ts";
+import { inputsField } from "../../pulumi-internals/state-fields.ts";
+import { canonicalJson } from "../../schema/files/canonical-json.ts";
+import { rootSecretName } from "./network-state.ts";
+
+type Fields = Readonly<Record<string, unknown>>;
+
+/** An object that determines what the pods run. */
+export interface DeclaredObject {
+  readonly apiVersion: string;
+  readonly kind: string;
+  readonly metadata: { readonly name: string; readonly namespace: string };
+  /** The hash of the declared inputs, which the object has as an annotation once Pulumi has applied them. */
+  readonly hash: string;
+}
+
+const trackedType = /^kubernetes:.*:(StatefulSet|Deployment|DaemonSet|ConfigMap|Secret)$/;
+
+export class ObjectTracker {
+  readonly #state: StateResources;
+  readonly #rootSecret = Promise.withResolvers<string | undefined>();
+  readonly #declared: Promise<DeclaredObject | undefined>[] = [];
+  readonly #registered: { readonly type: string; readonly name: string }[] = [];
+  /** The resources that this update has created or changed, by type and name. */
+  readonly #changed = new Map<string, { readonly inputs: Fields; readonly outputs: Fields; readonly isNew: boolean }>();
+  #hook: pulumi.ResourceHook | undefined;
+
+  /** @param state The network's resources at the start of the update */
+  private constructor(state: StateResources) {
+    this.#state = state;
+  }
+
+  /** A backend need not save the state during an update, so hooks report the changes of this update. */
+  static async create(component: pulumi.Resource, state: StateResources): Promise<ObjectTracker> {
+    const tracker = new ObjectTracker(state);
+    const record: pulumi.ResourceHookFunction = ({ type, name, newInputs, newOutputs, oldInputs }) => {
+      const [inputs = {}, outputs = {}] = [newInputs, newOutputs].map(withoutSecretMarks);
+      tracker.#changed.set(`${type}::${name}`, { inputs, outputs, isNew: Object.keys(oldInputs ?? {}).length === 0 });
+    };
+    if (!isMocked()) tracker.#hook = await registerHook(`${await knownValue(component.urn)}/applied`, record);
+    return tracker;
+  }
+
+  /** The root secret keeps secret inputs from being guessed from their hash. */
+  useRootSecret(secret: pulumi.Output<string>): void {
+    this.#rootSecret.resolve(knownValue(secret));
+  }
+
+  readonly transformation: pulumi.ResourceTransformation = ({ type, name, props, opts }) => {
+    if (!type.startsWith("kubernetes:") || opts.id !== undefined) return undefined;
+    this.#registered.push({ type, name });
+    const hooks = this.#hook && { afterCreate: [this.#hook], afterUpdate: [this.#hook] };
+    const observed = pulumi.mergeOptions(opts, { ...(hooks && { hooks }) });
+    // Pulumi does not apply the declared inputs of an object that ignores changes.
+    if (!trackedType.test(type) || opts.ignoreChanges?.length || props.metadata?.name === rootSecretName)
+      return { props, opts: observed };
+    const declared = this.#describe(props);
+    this.#declared.push(declared);
+    // A promise, unlike an output, adds no dependencies that could make Pulumi replace the object.
+    const annotation = declared.then((object) => object?.hash ?? unknownOutput<string>());
+    const annotations = withEntry(props.metadata?.annotations, annotation);
+    return { props: { ...props, metadata: { ...props.metadata, annotations } }, opts: observed };
+  };
+
+  async #describe(props: pulumi.Inputs): Promise<DeclaredObject | undefined> {
+    const known = await knownValue(props);
+    const key = (await pulumi.isSecret(pulumi.output(props))) ? await this.#rootSecret.promise : "";
+    if (known === undefined || key === undefined) return undefined;
+    const { apiVersion, kind, metadata } = Object(known);
+    const hash = createHmac("sha256", key).update(canonicalJson(known)).digest("hex").slice(0, 32);
+    return { apiVersion, kind, metadata: { name: metadata.name, namespace: metadata.namespace }, hash };
+  }
+
+  /** Returns the objects that the program declares, or undefined if some of their inputs are unknown. */
+  async declared(): Promise<DeclaredObject[] | undefined> {
+    const objects = await Promise.all(this.#declared);
+    return objects.every((object) => object !== undefined) ? objects : undefined;
+  }
+
+  /** Returns the inputs that Pulumi has applied to each object, which include those of the user's transformations. */
+  applied(): { readonly type: string; readonly inputs: Fields; readonly outputs: Fields }[] {
+    return this.#registered.flatMap(({ type, name }) => {
+      const changed = this.#changed.get(`${type}::${name}`);
+      if (changed !== undefined) return { type, ...changed };
+      const outputs = this.#state.find((one) => one.type === type && one.name === name)?.outputs;
+      return outputs === undefined
+        ? []
+        : { type, inputs: Object(Object(outputs)[inputsField]), outputs: Object(outputs) };
+    });
+  }
+
+  /** Returns true if this update has created the namespace, which therefore holds no earlier data. */
+  hasCreated(namespace: string): boolean {
+    return [...this.#changed.values()].some(
+      ({ inputs, isNew }) => isNew && inputs.kind === "Namespace" && Object(inputs.metadata).name === namespace,
+    );
+  }
+}
+
+function withEntry(annotations: pulumi.Input<Fields> | undefined, hash: pulumi.Input<unknown>): pulumi.Input<Fields> {
+  const add = (given: Fields | undefined) => ({ ...given, [declaredAnnotation]: hash });
+  return pulumi.Output.isInstance<Fields>(annotations)
+    ? annotations.apply(add)
+    : add(annotations as Fields | undefined);
+}
+
+const withoutSecretMarks = (value: object | undefined): Fields | undefined =>
+  value && JSON.parse(JSON.stringify(value), (_key, one) => pulumi.runtime.unwrapRpcSecret(one));
