@@ -18,5 +18,6 @@ export function copySecret(
 ) {
   const data = secretData?.(path) ?? k8s.core.v1.Secret.get(`${name}-users-secret`, path, { parent }).data;
   const args = { metadata, ...(type !== undefined && { type }), data: pulumi.secret(data) };
-  return { copy: new k8s.core.v1.Secret(`${name}-secret`, args, { parent }), data };
+  // Pulumi replaces a Secret whose value changes. An inherited `protect` would refuse that, although a copy holds nothing of its own.
+  return { copy: new k8s.core.v1.Secret(`${name}-secret`, args, { parent, protect: false }), data };
 }

@@ -17,7 +17,7 @@ import type { Fields, NetworkInputs, NetworkLoader } from "./network-inputs.ts";
 import { loaderOf, networkArguments } from "./network-inputs.ts";
 
 /** The parts of a network that are known before it is declared. */
-export interface NetworkContent extends Pick<ChosenCluster, "chosen"> {
+export interface NetworkContent extends Pick<ChosenCluster, "chosen" | "pin"> {
   readonly load: NetworkLoader;
   readonly inputs: InputResolver;
   readonly discardToken: string | undefined;
@@ -56,7 +56,7 @@ export class Network extends NetworkResource<PreparedNetwork> {
       async finish(network, resource) {
         if (pulumi.runtime.isDryRun() || isMocked()) return;
         const { describeForSaving, superviseDeployment } = await import("./on-cluster.ts");
-        const deployment = { resource, network, loaded: network.load() };
+        const deployment = { resource, network, loaded: { ...network.load(), experiment: network.plan.experiment } };
         await superviseDeployment(deployment);
         await describeForSaving(deployment);
       },
@@ -84,8 +84,8 @@ async function declare(
   const loaded = load();
   for (const warning of loaded.warnings) await pulumi.log.warn(formatProblem(warning), parent);
   const runs = [...(announcedRuns.get(parent) ?? [])];
-  const experiment = await withAnnouncedRuns(loaded.experiment, runs, load, inputs);
-  if (experiment.ttl !== undefined) await pulumi.log.warn(ttlWarning, parent);
+  const withRuns = await withAnnouncedRuns(loaded.experiment, runs, load, inputs);
+  if (withRuns.ttl !== undefined) await pulumi.log.warn(ttlWarning, parent);
   // These modules load slowly.
   const { chooseCluster } = await import("./cluster.ts");
   const { componentChecks } = await import("./checks.ts");
@@ -94,8 +94,9 @@ async function declare(
     namespace: namespaceOf(loaded.experiment.name),
     parent,
   });
+  const { experiment } = await cluster.pin(withRuns);
   const targetOf = async () => cluster.chosen;
-  const content = { chosen: cluster.chosen, load, inputs, discardToken: args.discardData };
+  const content = { chosen: cluster.chosen, pin: cluster.pin, load, inputs, discardToken: args.discardData };
   const needsNewNetwork: RunSupport["needsNewNetwork"] = async (rootSecret, state) =>
     (await Promise.all(runs.map((run) => run.needsNewNetwork(content, rootSecret, state)))).includes(true);
   const network = await declareNetwork(parent, name, {

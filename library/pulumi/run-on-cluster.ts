@@ -12,7 +12,9 @@ import type { RunHost } from "../../engine/run/deploy/run-deployment.ts";
 import { executeOnHost } from "../../engine/run/execute.ts";
 import { describedRuns } from "../../engine/run/journal/description.ts";
 import { openJournal } from "../../engine/run/journal/journal.ts";
+import type { ChosenTarget } from "../../engine/run/prepare/target.ts";
 import { newRunId, placeOf } from "../../engine/run/request.ts";
+import { testedImagesOf } from "../../engine/run/tested/tested-images.ts";
 import { requireDeclaredContent } from "../../engine/run/tested/verify.ts";
 import { knownValue } from "../../pulumi-internals/outputs.ts";
 import { RunFailure } from "../../schema/errors.ts";
@@ -25,6 +27,7 @@ import type { Judgement } from "./stored-verdict.ts";
 
 interface VerifiedRun extends ComponentRun {
   readonly tested: Tested | undefined;
+  readonly chosen: ChosenTarget;
 }
 
 /** @throws RunFailure or EnvironmentError if the cluster does not run the declared content. No load is sent in that case. */
@@ -53,10 +56,11 @@ export async function verifyAndRun(inputs: VerifiedRun): Promise<Judgement> {
   const journal = await openJournal(results, loaded, run, reporter);
   const outcome = await executeOnHost(host, { ...request, journal, drift, verified: { tested, data } });
   const { conclusion, ...verdict } = verdictOf(outcome);
+  const images = await testedImagesOf(loaded.experiment, inputs.chosen, outcome.summary.environment?.images ?? []);
   return {
     ...verdict,
     conclusion: data === "new" ? conclusion : `${conclusion} The network had data from before this run.`,
-    images: {},
+    images: Object.fromEntries(Object.entries(images).map(([place, { reference }]) => [place, reference])),
     hasSecrets: network.inputs.secretImages.length > 0,
   };
 }

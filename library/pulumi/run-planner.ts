@@ -4,10 +4,11 @@ import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import { imagesOf } from "../../components/images.ts";
 import { deploymentNeeds } from "../../components/simulation.ts";
+import type { UnresolvedImage } from "../../engine/run/tested/pinned-images.ts";
 import { knownValue } from "../../pulumi-internals/outputs.ts";
 import { isMocked } from "../../pulumi-internals/runtime.ts";
 import type { StateResources } from "../../pulumi-internals/stack-state.ts";
-import { fileInputError } from "../../schema/errors.ts";
+import { fileInputError, InputError } from "../../schema/errors.ts";
 import type { Experiment } from "../../schema/experiment.ts";
 import { AsyncComponent } from "../../stacks/component/async-component.ts";
 import { InputResolver } from "../../stacks/component/inputs.ts";
@@ -71,7 +72,7 @@ export class RunPlanner implements AnnouncedRun {
       execute: () =>
         network.inOrder(async () => {
           await network.checkRun(resource, loaded.experiment);
-          return await (await importRun()).verifyAndRun({ ...run, tested });
+          return await (await importRun()).verifyAndRun({ ...run, tested, chosen: network.chosen });
         }),
       async afterwards({ verdict }) {
         if (verdict === "pass" && run.removeAfterPass === true) await (await importRun()).removeMembers(run);
@@ -84,7 +85,10 @@ export class RunPlanner implements AnnouncedRun {
     const { faults, actions, objectives, workload, drift, fresh } = this.#args;
     const own = new InputResolver();
     const changes = await own.resolve({ faults, actions, objectives, workload });
-    const loaded = network.load(fieldsOfRun(Object(changes)));
+    const written = network.load(fieldsOfRun(Object(changes)));
+    const { experiment, unresolved } = await network.pin(written.experiment);
+    if (this.#args.requirePass !== false) requireResolved(unresolved);
+    const loaded = { ...written, experiment };
     const inputs = await knownValue({
       triggers: this.#args.triggers,
       variables: network.inputs.variables,
@@ -118,6 +122,16 @@ export class RunPlanner implements AnnouncedRun {
     if (removeAfterPass && !fresh)
       throw fileInputError(name, "`removeAfterPass` leaves no network for the next run.", "Add `fresh: true`.");
   }
+}
+
+/** @throws InputError for a tag whose content is unknown, because it could move after the run without anyone noticing */
+export function requireResolved(unresolved: readonly UnresolvedImage[]): void {
+  const problems = unresolved.map(({ path, reason }) => ({
+    path,
+    rule: `the content of this tag is unknown, because ${reason}.`,
+    fix: "Log in to its registry with `docker login`, or pass a reference with a digest, as in name@sha256:….",
+  }));
+  if (problems.length > 0) throw new InputError(problems);
 }
 
 /** The pod templates in Pulumi's state also show the changes of the user's transformations. */

@@ -19,7 +19,7 @@ import { InputResolver, inputSecretPath } from "./inputs.ts";
 import { childNamesOf, membersInState, stateOfNetwork } from "./network-state.ts";
 import { clusterOf, withMutableConfigMaps } from "./provider-access.ts";
 import { planRenewal } from "./renewal.ts";
-import { keepRootSecret, storedRootSecret } from "./root-secret.ts";
+import { rootSecretKeeper, storedRootSecret } from "./root-secret.ts";
 import { planFromState, planOnVolumes } from "./stored-data.ts";
 import { ObjectTracker } from "./tracked-objects.ts";
 import { withholdHosts } from "./withheld-hosts.ts";
@@ -91,6 +91,7 @@ export async function declareNetwork(parent: pulumi.Resource, component: string,
   const members = () => membersInState(state, stackState);
   await checks?.ofPlan({ plan: recorded, isDeployed, members });
   // An inline program runs again in the same process, and the files may have changed since its last update.
+  const rootSecret = request.rootSecret ?? rootSecretKeeper(state);
   const projectCode = await bundleProjectCode(recorded.experiment, { rereads: request.checks !== undefined });
   const target = await request.createTarget(recorded, isDeployed);
   const connect = async () => {
@@ -119,7 +120,7 @@ export async function declareNetwork(parent: pulumi.Resource, component: string,
     experiment: plan.experiment,
     target,
     fillVolumes,
-    rootSecret: request.rootSecret ?? ((program) => keepRootSecret(program, state)),
+    rootSecret,
     prefix,
     secretData: (path) => (path === inputSecretPath ? inputs.secretData : awaitsSecrets ? unknownOutput() : undefined),
     transformations: [

@@ -11,11 +11,13 @@ import { sampleSecret } from "../sample.ts";
 import { dataInState, rootSecretName } from "./network-state.ts";
 
 /** Generates a root secret for a new network, and stores it in a Secret from which later updates read it. */
-export function keepRootSecret(program: Program, state: StateResources): pulumi.Output<string> {
+export function rootSecretKeeper(state: StateResources): (program: Program) => pulumi.Output<string> {
   const value = isMocked() ? sampleSecret : storedOrNewRootSecret(state);
-  const secret = program.secret(rootSecretName, rootSecretName, { value: pulumi.secret(value) });
-  // No key may exist before the secret that it is derived from is stored.
-  return pulumi.secret(secret.urn.apply(() => value));
+  return (program) => {
+    const secret = program.secret(rootSecretName, rootSecretName, { value: pulumi.secret(value) });
+    // No key may exist before the secret that it is derived from is stored.
+    return pulumi.secret(secret.urn.apply(() => value));
+  };
 }
 
 export function storedRootSecret(state: StateResources): string | undefined {

@@ -8,6 +8,7 @@ import { namespaceOf } from "../../components/names.ts";
 import type { DeploymentPlan } from "../../components/plan.ts";
 import { planDeployment } from "../../components/plan.ts";
 import type { StateResources } from "../../pulumi-internals/stack-state.ts";
+import { dataRecordName, incompatibleVersionsKey } from "../../schema/actions/upgrades.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
 
 type Loaded = Pick<LoadedExperiment, "experiment" | "assumed">;
@@ -31,21 +32,25 @@ export async function planOnVolumes(
   const lacksSets = wanted.volumes.some(
     ({ set }) => set !== undefined && !deployed.sets.some(({ name }) => name === set),
   );
-  const needsCluster = lacksSets || changes.length > 0 || deployed.sets.some(({ deletesVolumes }) => deletesVolumes);
-  const config = needsCluster ? await connect?.() : undefined;
+  const mayChangeVolumes =
+    lacksSets || changes.length > 0 || deployed.sets.some(({ deletesVolumes }) => deletesVolumes);
+  const config = mayChangeVolumes || wanted.version !== undefined ? await connect?.() : undefined;
   if (config === undefined) return { plan: recorded, prepare: async () => undefined };
   // Imported lazily, because it loads slowly.
   const { dataChangesOnCluster, growVolumes, readDeployedObjects, retainVolumes } = await import(
     "../../targets/volumes.ts"
   );
   const place = { config, namespace: namespaceOf(loaded.experiment.name) };
-  const plan = lacksSets
-    ? planDeployment(loaded, traits, { ...deployed, claims: (await readDeployedObjects(place)).claims })
-    : recorded;
+  const live = await readDeployedObjects(place);
+  const plan = lacksSets ? planDeployment(loaded, traits, { ...deployed, claims: live.claims }) : recorded;
   const data = withDeployedClaimNames(plan.deployed, plan.wanted);
+  // The conductor records one-way upgrades in the cluster, so the state lacks them.
+  const upgrades = live.configMaps[dataRecordName]?.[incompatibleVersionsKey];
+  const known = { ...plan.known, ...(upgrades !== undefined && { [incompatibleVersionsKey]: upgrades }) };
   return {
-    plan: { ...plan, changes: await dataChangesOnCluster(place, plan.known, data) },
+    plan: { ...plan, changes: await dataChangesOnCluster(place, known, data) },
     prepare: async () => {
+      if (!mayChangeVolumes) return;
       await retainVolumes(place);
       await growVolumes(place, data.volumes);
     },

@@ -1,7 +1,6 @@
-import { type ChildProcess, spawn } from "node:child_process";
 import { createHash } from "node:crypto";
 import { once } from "node:events";
-import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -17,37 +16,28 @@ import { OrreryHome } from "../../toolchain/home.ts";
 import { imageTools, resolveTools, type Tools } from "../../toolchain/toolchain.ts";
 import { orrery } from "../support/cli.ts";
 import { cluster } from "../support/cluster.ts";
+import { startRegistry } from "../support/loopback-registry.ts";
 
 /** Tests images against the Linux distribution's `docker-registry` on the loopback interface. */
 describe.skipIf(!cluster.available)("images and a registry", () => {
   let folder: string;
   let home: OrreryHome;
   let tools: Tools;
-  let server: ChildProcess;
+  let server: Awaited<ReturnType<typeof startRegistry>>;
   let images: BuiltImage[];
   let prefix: string;
 
   beforeAll(async () => {
     home = OrreryHome.fromEnvironment({ ...process.env, ...cluster.environment() });
-    tools = await resolveTools(home, [...imageTools, "docker-registry"]);
+    tools = await resolveTools(home, imageTools);
     images = await buildImages(home, tools, ["pause", "shell"]);
     folder = await mkdtemp(join(tmpdir(), "orrery-registry-"));
-    const port = await freePort();
-    prefix = `127.0.0.1:${port}/tests`;
-    const config = join(folder, "config.yml");
-    const settings = `version: 0.1\nlog: {level: error}\nstorage: {filesystem: {rootdirectory: ${folder}/data}}\n`;
-    await writeFile(config, `${settings}http: {addr: "127.0.0.1:${port}"}\n`);
-    server = spawn(tools.path("docker-registry"), ["serve", config], { stdio: "ignore" });
-    const responds = () => fetch(`http://127.0.0.1:${port}/v2/`).then(({ ok }) => expect(ok).toBe(true));
-    await vi.waitFor(responds, { timeout: 60_000, interval: 200 });
+    server = await startRegistry(home, folder);
+    prefix = `${server.address}/tests`;
   });
 
   afterAll(async () => {
-    if (server?.exitCode === null) {
-      const exited = once(server, "exit");
-      server.kill();
-      await exited;
-    }
+    await server?.stop();
     if (folder !== undefined) await rm(folder, { recursive: true, force: true });
   });
 

@@ -1,6 +1,5 @@
 /** Describes an experiment in a way that is the same in every checkout. */
 
-import { hash } from "node:crypto";
 import { dirname, relative } from "node:path";
 import type { Experiment } from "../../../schema/experiment.ts";
 import { mapLeaves } from "../../../schema/files/pending-values.ts";
@@ -22,18 +21,12 @@ interface PathFields {
 /**
  * Returns an experiment as plain data without any path of this machine. Only together with `digestsOf` does it identify
  * what a run tests. It can contain bigints, so serialize it with `stringifyExactJson`.
- *
- * @param secretImages The references that must not be readable in the result
  */
-export function portableExperiment(experiment: Experiment, secretImages: readonly string[] = []): unknown {
+export function portableExperiment(experiment: Experiment): unknown {
   const { network, ...rest } = mapImages(experiment, portableImage);
   // The system of a package may give these fields another meaning.
   const section = builtInSystems.includes(network.system) ? portableSection(network as PathFields) : network;
-  return mapLeaves({ ...rest, network: section }, (leaf) =>
-    typeof leaf === "string" && secretImages.some((image) => leaf.includes(image))
-      ? `(secret ${hash("sha256", leaf)})`
-      : leaf,
-  );
+  return { ...rest, network: section };
 }
 
 function portableImage(image: ImageField): unknown {

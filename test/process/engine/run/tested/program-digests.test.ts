@@ -141,12 +141,3 @@ test.for([
   expect(second).toEqual(first);
   expect(JSON.stringify(first)).not.toContain("orrery-toolchain-");
 });
-
-test("a secret image is not readable in the portable experiment, but still counts", async () => {
-  const portable = async (image: string) =>
-    JSON.stringify(
-      portableExperiment((await loadExperiment("examples/kv.yaml", { "network.image": image })).experiment, [image]),
-    );
-  expect(await portable("hidden:1")).not.toContain("hidden");
-  expect(await portable("hidden:1")).not.toBe(await portable("hidden:2"));
-});
