@@ -40,8 +40,9 @@ export class ObjectTracker {
   /** A backend need not save the state during an update, so hooks report the changes of this update. */
   static async create(component: pulumi.Resource, state: StateResources): Promise<ObjectTracker> {
     const tracker = new ObjectTracker(state);
-    const record: pulumi.ResourceHookFunction = ({ type, name, newInputs, newOutputs, oldInputs }) => {
-      const [inputs = {}, outputs = {}] = [newInputs, newOutputs].map(withoutSecretMarks);
+    const record: pulumi.ResourceHookFunction = async ({ type, name, newInputs, newOutputs, oldInputs }) => {
+      // A hook receives secret values as outputs.
+      const [inputs = {}, outputs = {}] = (await knownValue([newInputs, newOutputs])) ?? [];
       tracker.#changed.set(`${type}::${name}`, { inputs, outputs, isNew: Object.keys(oldInputs ?? {}).length === 0 });
     };
     if (!isMocked()) tracker.#hook = await registerHook(`${await knownValue(component.urn)}/applied`, record);
@@ -110,6 +111,3 @@ function withEntry(annotations: pulumi.Input<Fields> | undefined, hash: pulumi.I
     ? annotations.apply(add)
     : add(annotations as Fields | undefined);
 }
-
-const withoutSecretMarks = (value: object | undefined): Fields | undefined =>
-  value && JSON.parse(JSON.stringify(value), (_key, one) => pulumi.runtime.unwrapRpcSecret(one));
