@@ -12,6 +12,8 @@ interface RuntimeInternals {
   waitForRPCs(): Promise<void>;
   /** Waits until the engine knows the transforms that the program has registered. */
   awaitStackRegistrations(): Promise<void>;
+  /** Keeps the current program from ending until the returned function is called. */
+  rpcKeepAlive(): () => void;
   _reset(): void;
 }
 
@@ -25,6 +27,18 @@ export const currentProgram = (): object => runtime.getStore();
 export const parentByUrn = (urn: string): pulumi.Resource => new (Object(pulumi).DependencyResource)(urn);
 
 const accept = (_request: unknown, respond: () => void): void => respond();
+
+/**
+ * Fails the current program with the error that a promise resolves to. An inline program would not wait for that promise. It
+ * would also report its end as a success before its error, upon which the engine deletes every resource that it has not declared.
+ */
+export async function failWith(pending: Promise<unknown>): Promise<void> {
+  const letEnd = runtime.rpcKeepAlive();
+  Object.assign(Object(pulumi.runtime.getMonitor()), { signalAndWaitForShutdown: accept });
+  void Promise.reject(await pending); // Pulumi reports an unhandled rejection as the error of the program.
+  setImmediate(letEnd);
+}
+
 /** The engine of a mocked program that runs inside a real one, which logs the same messages itself. */
 const silentEngine = { log: accept, setRootResource: accept };
 

@@ -3,7 +3,13 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import { knownValue } from "../../pulumi-internals/outputs.ts";
-import { awaitStackRegistrations, currentProgram, isMocked, registerHook } from "../../pulumi-internals/runtime.ts";
+import {
+  awaitStackRegistrations,
+  currentProgram,
+  failWith,
+  isMocked,
+  registerHook,
+} from "../../pulumi-internals/runtime.ts";
 
 /** The stack's outputs can depend on a resource that is held back, in which case they never resolve. */
 const outputsLimitMs = 3_000;
@@ -40,9 +46,9 @@ export function failProgram(error: unknown): Promise<void> {
     const outputs = knownValue(pulumi.runtime.getStackResource()?.outputs).catch(() => undefined);
     await Promise.race([outputs, sleep(outputsLimitMs, undefined, { ref: false })]);
     await sleep(deliveryMs);
-    void Promise.reject(error); // Pulumi reports an unhandled rejection as the error of the program.
+    return error;
   };
-  const failure = failures.get(error) ?? fail();
+  const failure = failures.get(error) ?? failWith(fail());
   failures.set(error, failure);
   return failure;
 }
