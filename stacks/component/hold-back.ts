@@ -77,10 +77,13 @@ export async function holdBackResources(
   programState().isHeldBack = true;
   const hooks = { beforeCreate: [hook], beforeUpdate: [hook] };
   // A replacement must not start with the deletion, which these hooks cannot refuse.
-  const held = { hooks, deleteBeforeReplace: false, ...(isFailing && { ignoreChanges: ["*"] }) };
-  pulumi.runtime.registerResourceTransform(({ type, name, props, opts }) =>
-    type === stepType && name.endsWith(stepSuffix) ? undefined : { props, opts: pulumi.mergeOptions(opts, held) },
-  );
+  const held = { deleteBeforeReplace: false, ...(isFailing && { ignoreChanges: ["*"] }) };
+  pulumi.runtime.registerResourceTransform(({ type, name, custom, props, opts }) => {
+    if (type === stepType && name.endsWith(stepSuffix)) return undefined;
+    // A destroy and a refresh also create the components and providers that the state lacks, which release nothing.
+    const isRefused = custom && !type.startsWith("pulumi:providers:");
+    return { props, opts: pulumi.mergeOptions(opts, { ...held, ...(isRefused && { hooks }) }) };
+  });
   await awaitStackRegistrations();
   return true;
 }
