@@ -81,7 +81,7 @@ export async function holdBackResources(
   pulumi.runtime.registerResourceTransform(({ type, name, custom, props, opts }) => {
     if (type === stepType && name.endsWith(stepSuffix)) return undefined;
     // A destroy and a refresh also create the components and providers that the state lacks, which release nothing.
-    const isRefused = custom && !type.startsWith("pulumi:providers:");
+    const isRefused = isFailing || (custom && !type.startsWith("pulumi:providers:"));
     return { props, opts: pulumi.mergeOptions(opts, { ...held, ...(isRefused && { hooks }) }) };
   });
   await awaitStackRegistrations();
