@@ -67,7 +67,7 @@ describe.skipIf(!cluster.available)("a network in a Pulumi program", () => {
       expect(everything).toMatchObject(refusal(/cannot be replaced/));
       await expectData();
       await up();
-      for (const child of ["StatefulSet::moved-network-member", "Service::moved-network-member"])
+      for (const child of ["StatefulSet::moved-network-member", "Service::moved-network-member-service"])
         await up("--replace", await urnOf(child));
       await expectData();
       await pulumi("preview", "--refresh", "--expect-no-changes");
@@ -83,7 +83,7 @@ describe.skipIf(!cluster.available)("a network in a Pulumi program", () => {
       expect((await statefulSet("moved")).status?.readyReplicas).toBe(1);
     });
 
-    test("keeps its data when a Network replaces a Simulation, unless it lacks the secret or the provider", async () => {
+    test("keeps its data when a Network replaces a Simulation, unless it lacks the root secret", async () => {
       const images: { name: string; reference: string }[] = JSON.parse(
         await succeed("images", "load", "driver", "shell", "--json"),
       );
@@ -107,16 +107,14 @@ describe.skipIf(!cluster.available)("a network in a Pulumi program", () => {
         });
         const provider = new k8s.Provider("cluster", {});
         const rootSecret = pulumi.secret("5a".repeat(32));
-        const given = env.GIVEN?.split(",");
-        if (!given) new orrery.Simulation("swapped", { experiment, rootSecret, target: orrery.clusterTarget({ provider, images }) });
-        else new orrery.Network("swapped", { experiment, ...(given.includes("secret") && { rootSecret }) }, given.includes("provider") ? { provider } : {});`;
+        const target = orrery.clusterTarget({ provider, images });
+        if (env.NETWORK === undefined) new orrery.Simulation("swapped", { experiment, rootSecret, target });
+        else new orrery.Network("swapped", { experiment, ...(env.NETWORK === "with the secret" && { rootSecret }) });`;
       const { env, up, attempt, expectData } = await deployWithData("swapped", program);
       const { uid } = (await statefulSet("swapped")).metadata ?? {};
-      env.GIVEN = "provider";
+      env.NETWORK = "without the secret";
       expect(await attempt("up", "--yes", "--skip-preview")).toMatchObject(refusal(/lacks the root secret/));
-      env.GIVEN = "secret";
-      expect(await attempt("up", "--yes", "--skip-preview")).toMatchObject(refusal(/cannot be replaced/));
-      env.GIVEN = "secret,provider";
+      env.NETWORK = "with the secret";
       await up();
       expect((await statefulSet("swapped")).metadata).toMatchObject({ uid });
       await expectData();
