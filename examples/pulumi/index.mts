@@ -10,8 +10,11 @@ const chain = new orrery.Network("testnet", {
   replicas: config.getNumber("replicas"),
 });
 
-// Any verdict but a pass fails the update. Give a resource `{ dependsOn: run }` to deploy it only after a pass.
-const run = new orrery.Run("faults", { network: chain, triggers: [config.get("attempt")] });
+// Each run starts on a new network, and any verdict but a pass fails the update.
+const run = new orrery.Run("faults", { network: chain, fresh: true, triggers: [config.get("attempt")] });
 
 export const { namespace, urls } = chain;
 export const { verdict, conclusion, report } = run;
+
+// Release these images, or pass any other value through run.gate(value). Neither has a value without a pass.
+export const { testedImages } = run;

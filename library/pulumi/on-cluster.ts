@@ -21,6 +21,7 @@ import type { RunOutcome } from "../../engine/run/judge/judge.ts";
 import { judgeRun } from "../../engine/run/judge/judge.ts";
 import type { RunContext } from "../../engine/run/request.ts";
 import { placeOf } from "../../engine/run/request.ts";
+import { programsFingerprint } from "../../engine/run/tested/record.ts";
 import type { DriftPolicy } from "../../engine/session.ts";
 import { knownValue } from "../../pulumi-internals/outputs.ts";
 import { resourcesInState } from "../../pulumi-internals/stack-state.ts";
@@ -29,6 +30,7 @@ import { versionsOf } from "../../schema/actions/upgrades.ts";
 import { RunFailure } from "../../schema/errors.ts";
 import { imagesNamedIn } from "../../schema/images/image-references.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
+import type { Tested } from "../../schema/results/environment.ts";
 import type { DeclaredNetwork } from "../../stacks/component/declare-network.ts";
 import { stateOfNetwork } from "../../stacks/component/network-state.ts";
 import { clusterOf } from "../../stacks/component/provider-access.ts";
@@ -36,6 +38,7 @@ import { apiErrorText } from "../../targets/kube-client.ts";
 import type { ReadyCluster } from "../../targets/module.ts";
 import { sessionFor } from "./session.ts";
 import type { VerdictOptions } from "./verdict.ts";
+import { reusedRunId } from "./verdict.ts";
 
 export interface ComponentRun extends VerdictOptions {
   readonly resource: pulumi.Resource;
@@ -80,7 +83,7 @@ export async function describeForSaving({ resource, network, loaded }: Component
 }
 
 /** Judges a run whose Job Pulumi creates. Its description comes first, so that `orrery collect` works after an interruption. */
-export async function judgeDeclaredRun(inputs: ComponentRun, run: string) {
+export async function judgeDeclaredRun(inputs: ComponentRun, run: string, tested: Tested | undefined) {
   const { network, requirePass = false } = inputs;
   const request = await contextOf(inputs, run);
   const { results, loaded, target, reporter } = request;
@@ -89,8 +92,10 @@ export async function judgeDeclaredRun(inputs: ComponentRun, run: string) {
   const stored = await readDescription(place, run);
   const folder = join(results, loaded.experiment.name, run);
   if (stored === undefined ? existsSync(folder) : (stored.source ?? loaded.source) !== loaded.source)
-    throw new RunFailure(`the run ID ${run} was already used for another deployment or experiment. Choose a new one.`);
-  const description = stored ?? describeRun(loaded, target, { commit: await projectCommit(request, reporter) });
+    throw reusedRunId();
+  const testedBefore = stored?.environment.tested;
+  if (tested && testedBefore && programsFingerprint(tested) !== programsFingerprint(testedBefore)) throw reusedRunId();
+  const description = stored ?? describeRun(loaded, target, { tested, commit: await projectCommit(request, reporter) });
   if (stored === undefined) await storeDescription(place, run, description);
   await whenDeployed(network);
   const drift = await allowedDifferences(network, request, !requirePass);

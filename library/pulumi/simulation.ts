@@ -3,11 +3,12 @@ import type { ClusterTarget } from "../../components/cluster-target.ts";
 import type { DeploymentPlan } from "../../components/plan.ts";
 import type { SimulationArgs as DeclaredArgs } from "../../components/simulation.ts";
 import { simulationType } from "../../components/simulation.ts";
-import { unknownOutput } from "../../pulumi-internals/outputs.ts";
+import { knownValue, unknownOutput } from "../../pulumi-internals/outputs.ts";
 import { isMocked } from "../../pulumi-internals/runtime.ts";
 import { messageOf, RunFailure } from "../../schema/errors.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
 import { loadedFormOf, objectLoader, writtenFormOf } from "../../schema/load.ts";
+import type { Tested } from "../../schema/results/environment.ts";
 import type { ComponentSteps } from "../../stacks/component/async-component.ts";
 import { throwForPulumi } from "../../stacks/component/async-component.ts";
 import type { DeclaredNetwork, NetworkRequest } from "../../stacks/component/declare-network.ts";
@@ -87,14 +88,27 @@ async function judgeConfiguredRun(
   const { name, loaded } = network;
   const { run } = network.request;
   if (run === undefined) return undefined;
-  const judge = async () => {
+  const judge = async (tested: Tested | undefined) => {
     if (loaded === undefined)
       throw new RunFailure("a verdict needs the unchanged result of defineExperiment or readExperiment");
     const { judgeDeclaredRun } = await import("./on-cluster.ts");
-    return await judgeDeclaredRun({ ...options, resource: parent, network, loaded }, run);
+    return await judgeDeclaredRun({ ...options, resource: parent, network, loaded }, run, tested);
   };
   try {
-    return await declareVerdict({ parent, name, network, tested: [run, network.plan.experiment], judge });
+    const { describeTested, programsFingerprint } = await import("../../engine/run/tested/record.ts"); // It loads slowly.
+    const key = await knownValue(network.rootSecret);
+    const isKnown = key !== undefined && !network.inputs.hasUnknowns && !isMocked();
+    const { plan, checked } = network;
+    const record = isKnown ? await describeTested(plan.experiment, await checked.targetOf(plan), { key }) : undefined;
+    const programs = record && programsFingerprint(record);
+    return await declareVerdict({
+      parent,
+      name,
+      network,
+      tested: [run, plan.experiment],
+      programs,
+      judge: () => judge(record),
+    });
   } catch (error) {
     if (options.requirePass === true) throw error;
     await pulumi.log.warn(`run ${run} has no verdict: ${messageOf(error)}`, parent);

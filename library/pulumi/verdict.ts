@@ -16,6 +16,8 @@ import { dataInState } from "../../stacks/component/network-state.ts";
 const storedSchema = z.object({
   /** Identifies everything that the run has tested. */
   fingerprint: z.string(),
+  /** Identifies the images and the project's code. Verdicts of earlier versions lack it. */
+  programs: z.string().optional(),
   verdict: z.enum(["pass", "fail", "invalid"]),
   conclusion: z.string(),
   metrics: z.string(),
@@ -37,6 +39,8 @@ interface VerdictRequest {
   readonly network: DeclaredNetwork;
   /** The values whose change makes a stored verdict obsolete. */
   readonly tested: pulumi.Input<unknown>;
+  /** The fingerprint of the programs. A run ID cannot be used again for others. */
+  readonly programs: string | undefined;
   judge(): Promise<Omit<StoredVerdict, "fingerprint">>;
 }
 
@@ -49,6 +53,7 @@ export async function declareVerdict({
   name,
   network,
   tested,
+  programs,
   judge,
 }: VerdictRequest): Promise<StoredVerdict | undefined> {
   const objectName = `verdict-${name}`;
@@ -58,18 +63,26 @@ export async function declareVerdict({
   const stored = storedSchema.safeParse(dataInState(network.state, "ConfigMap", objectName)).data;
   // An invalid run says nothing about the network, so the next update repeats it.
   let result = stored?.fingerprint === fingerprint && stored?.verdict !== "invalid" ? stored : undefined;
+  if (programs !== undefined && (result?.programs ?? programs) !== programs) throw reusedRunId();
   if (result === undefined && fingerprint !== undefined && !pulumi.runtime.isDryRun() && !isMocked()) {
     const judged = judge();
     started.add(judged);
     result = { fingerprint, ...(await judged) };
   }
+  if (result !== undefined && programs !== undefined) result = { ...result, programs };
   if (!isMocked()) await showVerdict(result, parent);
   const metadata = { name: objectName, namespace: network.namespace };
-  const data = result ?? { fingerprint: fingerprint ?? unknownOutput<string>(), verdict: unknownOutput<string>() };
+  const data = (result as Record<string, string> | undefined) ?? {
+    fingerprint: fingerprint ?? unknownOutput<string>(),
+    verdict: unknownOutput<string>(),
+  };
   const options = { parent, provider: network.target.provider, transformations: network.ofConfigMaps };
   await knownValue(new k8s.core.v1.ConfigMap(`${name}-verdict`, { metadata, data }, options).id);
   return result;
 }
+
+export const reusedRunId = (): RunFailure =>
+  new RunFailure("this run ID was already used for another deployment, experiment or build. Choose a new one.");
 
 export const verdictText = ({
   verdict,

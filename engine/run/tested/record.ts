@@ -37,3 +37,8 @@ export async function describeTested(
     fresh,
   };
 }
+
+/** Identifies the programs under test. It omits the driver, so that it outlasts an update of Orrery. */
+export function programsFingerprint({ programs: { "image driver": _, ...programs } }: Tested): string {
+  return fingerprintOf(programs);
+}
