@@ -79,7 +79,7 @@ export async function openGatedStore(target: string, base: NodeJS.ProcessEnv, en
     /** Runs an update that must fail for a reason, and must leave the release as it is. */
     async expectHeldBack(released: string, reason: RegExp, ...flags: string[]): Promise<void> {
       const { code, text } = await stack.attemptUp(...flags);
-      expect(text).toMatch(reason);
+      expect(reason.test(text), `${reason} in ${text.slice(-3_000)}`).toBe(true);
       expect(code, text).not.toBe(0);
       await store.expectReleased(released);
     },
