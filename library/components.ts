@@ -31,6 +31,8 @@ export type { NetworkArgs, NetworkHandle } from "../components/network-handle.ts
 export { Observability } from "../components/observability/observability.ts";
 export type { ObservabilityArgs } from "../components/observability/observability-service.ts";
 export { QuorumNetwork } from "../components/quorum/quorum.ts";
+export type { ReportCardInputs } from "./pulumi/card/inputs.ts";
+export { ReportCard } from "./pulumi/card/report-card.ts";
 export { Network } from "./pulumi/network.ts";
 export type { NetworkInputs } from "./pulumi/network-inputs.ts";
 export { Run } from "./pulumi/run.ts";

@@ -95,12 +95,9 @@ export async function deployTemporaryNetwork(source: ExperimentSource, given: De
 }
 
 export async function runReportCard(source: ExperimentSource, given: CheckOptions): Promise<CheckResult> {
-  const {
-    files: [file = ""],
-    options,
-    reporter,
-  } = await readInputs(source, given);
-  const study = await loadCheck(file, options.set, given);
+  const { files, options, reporter } = await readInputs(source, given);
+  const [file = ""] = files;
+  const study = await loadCheck(files, options.set, given);
   const { record, page } = await runOrResumeStudy(
     study,
     file,

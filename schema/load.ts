@@ -68,9 +68,12 @@ export async function experimentLoader(files: string | readonly string[]): Promi
 export type ExperimentLoader = (changes: Changes, options?: ParseOptions) => LoadedExperiment;
 
 /** Returns the loader of an experiment that is written as an object. Its paths are relative to the working directory. */
-export function objectLoader(written: unknown): ExperimentLoader {
-  const source = { file: "experiment", text: `${stringifyExactJson(written, 2)}\n`, generated: true };
-  return (changes, options) => readExperiment([source], changes, options);
+export const objectLoader = (written: unknown): ExperimentLoader =>
+  textLoader(`${stringifyExactJson(written, 2)}\n`, "experiment");
+
+/** Returns the loader of generated YAML, such as the `source` of a loaded experiment. Its paths are relative to `file`. */
+export function textLoader(text: string, file: string): ExperimentLoader {
+  return (changes, options) => readExperiment([{ file, text, generated: true }], changes, options);
 }
 
 const loadedForms = new WeakMap<Experiment, LoadedExperiment>();

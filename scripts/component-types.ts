@@ -12,7 +12,12 @@ interface Member {
 }
 
 const entry = "library/components.ts";
-const components = { Network: "NetworkInputs", Run: "RunInputs", Simulation: "SimulationArgs" };
+const components = {
+  Network: "NetworkInputs",
+  Run: "RunInputs",
+  ReportCard: "ReportCardInputs",
+  Simulation: "SimulationArgs",
+};
 
 function readComponents() {
   const { options } = ts.parseJsonConfigFileContent(
@@ -42,7 +47,7 @@ function readComponents() {
   };
   const membersOf = (name: string): Member[] =>
     checker.getPropertiesOfType(checker.getDeclaredTypeOfSymbol(exported(name))).flatMap((symbol) => {
-      const node = symbol.valueDeclaration;
+      const [node] = symbol.declarations ?? []; // A member that `Pick` selects has no `valueDeclaration`.
       const isProperty = node !== undefined && (ts.isPropertySignature(node) || ts.isPropertyDeclaration(node));
       if (!isProperty || symbol.name.includes("#") || node.getSourceFile().fileName.includes("node_modules")) return [];
       const written = node.type?.getText() ?? `Output<${valueTypeOf(node)}>`;

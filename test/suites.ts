@@ -196,7 +196,7 @@ export const suites = {
   /** The components in a user's own program, with plain `pulumi`. */
   pulumi: {
     level: "ci",
-    include: e2e("pulumi", "pulumi-data", "pulumi-gate"),
+    include: e2e("pulumi", "pulumi-card", "pulumi-data", "pulumi-gate"),
     setup: ["cluster"],
     covers: ["library/pulumi", "stacks", "examples/pulumi", "bin", "pulumi-internals"],
   },

@@ -6,18 +6,15 @@ import { AsyncComponent } from "../../stacks/component/async-component.ts";
 import type { Decision, GateRequest } from "./decide.ts";
 import { decide } from "./decide.ts";
 import type { Judgement } from "./stored-verdict.ts";
-import type { Metrics } from "./verdict.ts";
 
 /** A component that reaches a verdict in a step of Pulumi's engine, and keeps it in the stack's state. */
 export class Gate extends AsyncComponent<Decision> {
   /** `pass`, `fail` or `invalid`. It is also `invalid` if an error or a flag kept the current content from being tested. */
-  readonly verdict = this.#ofJudgement(({ verdict }) => verdict);
+  readonly verdict = this.ofJudgement(({ verdict }) => verdict);
   /** The reason for the verdict, in one sentence. */
-  readonly conclusion = this.#ofJudgement(({ conclusion }) => conclusion);
-  /** The metrics of the run, by name. */
-  readonly metrics = this.#ofJudgement(({ metrics }): Metrics => JSON.parse(metrics));
+  readonly conclusion = this.ofJudgement(({ conclusion }) => conclusion);
   /** The path of the HTML report on the machine that ran the update. */
-  readonly report = this.#ofJudgement(({ report }) => report);
+  readonly report = this.ofJudgement(({ report }) => report);
   /** The images that have passed, as references with digests, by their place in the experiment. It has no value without a pass. */
   readonly testedImages: pulumi.Output<Record<string, string>> = this.#afterPass(({ images, hasSecrets }) =>
     hasSecrets ? pulumi.secret(images) : images,
@@ -43,7 +40,7 @@ export class Gate extends AsyncComponent<Decision> {
     return withheldOutput(release());
   }
 
-  #ofJudgement<Value>(select: (judgement: Judgement) => Value): pulumi.Output<Value> {
+  protected ofJudgement<Value>(select: (judgement: Judgement) => Value): pulumi.Output<Value> {
     return this.#dependent(
       this.output(({ current }) => (current === undefined ? unknownOutput<Value>() : select(current))),
     );

@@ -51,13 +51,17 @@ export type Fields = Readonly<Record<string, unknown>>;
 /** Loads a network's experiment with further fields. */
 export type NetworkLoader = (fields?: Fields, options?: ParseOptions) => LoadedExperiment;
 
+/** Finds the orrery.config.ts that belongs to the experiment. */
+export const configFileOf = ({ file = [] }: Pick<NetworkInputs, "file">): string | undefined =>
+  findConfigFile(dirname(resolve([file].flat()[0] ?? "experiment")));
+
 export async function loaderOf(name: string, args: NetworkInputs, inputs: InputResolver): Promise<NetworkLoader> {
   const { experiment, env = {} } = args;
   const files = [args.file ?? []].flat();
   const [file] = files;
   if ((file === undefined) === (experiment === undefined))
-    throw fileInputError(name, "a Network needs either `file` or `experiment`.", 'Write `file: "chain.yaml"`.');
-  const config = findConfigFile(dirname(resolve(file ?? "experiment")));
+    throw fileInputError(name, "the resource needs either `file` or `experiment`.", 'Write `file: "chain.yaml"`.');
+  const config = configFileOf(args);
   if (config !== undefined) await loadConfig(config);
   const load =
     file === undefined

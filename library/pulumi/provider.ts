@@ -1,4 +1,4 @@
-/** Serves `Network` and `Run` to Pulumi programs in any language. bin/pulumi-resource-orrery starts it. */
+/** Serves `Network`, `Run` and `ReportCard` to Pulumi programs in any language. bin/pulumi-resource-orrery starts it. */
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -8,7 +8,7 @@ import { requireOneSdk } from "../../pulumi-internals/sdk-copies.ts";
 import { AsyncComponent } from "../../stacks/component/async-component.ts";
 import { programState } from "../../stacks/component/hold-back.ts";
 import { sourceRoot } from "../../toolchain/source-root.ts";
-import { Network, Run } from "../components.ts";
+import { Network, ReportCard, Run } from "../components.ts";
 
 const schema = readFileSync(join(sourceRoot, "library/pulumi/schema.json"), "utf8");
 const { version, resources } = JSON.parse(schema);
@@ -22,12 +22,16 @@ pulumi.runtime.registerResourceModule("orrery", "index", {
 /** `apply` turns a withheld value into an absent one. */
 const exported = (value: unknown) => (pulumi.Output.isInstance(value) ? value.apply((known) => known) : value);
 
+async function create(name: string, type: string, inputs: pulumi.Inputs, options: pulumi.ComponentResourceOptions) {
+  if (type === "orrery:index:Network") return new Network(name, inputs, options);
+  if (type === "orrery:index:ReportCard") return new ReportCard(name, inputs, options);
+  return new Run(name, { ...inputs, network: await knownValue(inputs.network) }, options);
+}
+
 async function construct(name: string, type: string, inputs: pulumi.Inputs, options: pulumi.ComponentResourceOptions) {
   if (!Object.hasOwn(resources, type)) throw new Error(`the package orrery has no resource ${type}`);
   requireOneSdk();
-  const network = await knownValue(inputs.network);
-  const component =
-    type === "orrery:index:Run" ? new Run(name, { ...inputs, network }, options) : new Network(name, inputs, options);
+  const component = await create(name, type, inputs, options);
   await AsyncComponent.finished<unknown>(component);
   // The program cannot see an error in this process, so the call itself must fail.
   const [failure] = programState().failures.keys();

@@ -9,6 +9,8 @@ const judgementSchema = z.object({
   /** The metrics as JSON, because Pulumi would treat the dots in their names as paths. */
   metrics: z.string(),
   report: z.string(),
+  /** The result of each scenario of a report card. */
+  scenarios: z.record(z.string(), z.string()).optional(),
   images: z.record(z.string(), z.string()),
   /** True if one of the images is a secret. */
   hasSecrets: z.boolean(),

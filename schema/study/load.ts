@@ -11,7 +11,7 @@ import { readTextFile } from "../files/text-file.ts";
 import { readDocuments, type YamlDocument } from "../files/yaml-documents.ts";
 import { decodeText } from "../files/yaml-syntax-errors.ts";
 import { writtenJsonSchema } from "../json-schema.ts";
-import { type Changes, experimentLoader, type LoadedExperiment } from "../load.ts";
+import { type Changes, type ExperimentLoader, experimentLoader, type LoadedExperiment } from "../load.ts";
 import { systemOf } from "../systems/index.ts";
 import { validateExcluded, withoutExcluded } from "./excluded-faults.ts";
 import {
@@ -61,6 +61,8 @@ export interface LoadedStudy {
   readonly scenarios?: readonly Scenario[];
   /** The lowest factor for the times of the standard scenarios. */
   readonly scale?: number;
+  /** The key under which a gate stores the verdict of a report card. It is part of the digest. */
+  readonly key?: string;
   readonly points: readonly StudyPoint[];
   /** The base experiment, without the varied values. */
   readonly base: LoadedExperiment;
@@ -168,18 +170,25 @@ async function loadStudyDocument(
   };
 }
 
+export interface CheckSelection {
+  readonly only?: readonly string[] | undefined;
+  readonly skip?: readonly string[] | undefined;
+  readonly scale?: number | undefined;
+}
+
 /**
  * Returns the study of `orrery check`, which runs the standard scenarios on an experiment.
  *
+ * @param source The experiment's files, or its loader
  * @throws InputError
  */
 export async function loadCheck(
-  file: string,
+  source: string | readonly string[] | ExperimentLoader,
   changes: Changes,
-  { only = ["standard"], skip = [], scale = 1 }: { only?: readonly string[]; skip?: readonly string[]; scale?: number },
+  { only = ["standard"], skip = [], scale = 1 }: CheckSelection,
 ): Promise<LoadedStudy> {
   if (scale > maxScale) throw fileInputError("--scale", `${scale} is more than ${maxScale}.`, "Use a lower factor.");
-  const load = await experimentLoader(file);
+  const load = typeof source === "function" ? source : await experimentLoader(source);
   const locate = (list: string) => ({ path: list === "skip" ? "--skip" : "--only" });
   const base = load(changes);
   const scenarios = await loadScenarios({ scenarios: only, skip, folder: ".", locate }, base, load);
@@ -188,14 +197,16 @@ export async function loadCheck(
 
 /** Returns a study that runs these scenarios. It varies the field `scenario`, so its runs can be queried and compared. */
 export function withScenarios(
-  study: Pick<LoadedStudy, "name" | "seed" | "repeat" | "scale" | "base">,
+  study: Pick<LoadedStudy, "name" | "seed" | "repeat" | "scale" | "base" | "key">,
   scenarios: readonly Scenario[],
 ): LoadedStudy {
   const experimentWith = (settings: Settings) => loadScenarioRun(scenarios, settings);
   const names = scenarios.flatMap(({ name, skipped }) => (skipped === undefined ? name : []));
   const points = names.map((scenario) => ({ settings: { scenario }, loaded: experimentWith({ scenario }) }));
   const identity = JSON.stringify([study.scale, study.repeat, names, points.map(({ loaded }) => loaded.source)]);
-  const digest = createHash("sha256").update(identity).digest("hex");
+  const digest = createHash("sha256")
+    .update(identity + (study.key ?? ""))
+    .digest("hex");
   return { ...study, scenarios, vary: { scenario: names }, points, digest, experimentWith };
 }
 

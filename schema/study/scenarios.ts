@@ -38,7 +38,7 @@ export interface ScenarioSelection {
 /** The timing of a fast network. */
 export const defaultTiming: ScenarioTiming = { scale: 1, afterMs: 25_000 };
 
-const isPath = (entry: string): boolean => /[./]/.test(entry);
+export const isPath = (entry: string): boolean => /[./]/.test(entry);
 
 /**
  * Loads and validates the selected scenarios. If any standard scenario is selected, all are returned, and the others are

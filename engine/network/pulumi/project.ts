@@ -10,7 +10,12 @@ import { isInstalled, sourceRoot } from "../../../toolchain/source-root.ts";
  * The project folder that holds the stack files: this checkout or, if Orrery is installed as a package, the
  * {@link packageFolder} of the working directory.
  */
-export const projectFolder = isInstalled ? packageFolder(process.cwd()) : sourceRoot;
+export let projectFolder = isInstalled ? packageFolder(process.cwd()) : sourceRoot;
+
+/** Keeps the stack files of this process in another folder. It must be called before any stack is opened. */
+export function useProjectFolder(folder: string): void {
+  projectFolder = folder;
+}
 
 /** Returns the nearest folder at or above `start` that has a package.json, or `start` if there is none. */
 export function packageFolder(start: string): string {
@@ -59,7 +64,7 @@ export const requireWritableProject = (): Promise<void> =>
  * created as needed.
  */
 export async function pulumiFolder(project: keyof typeof projects = "orrery"): Promise<string> {
-  if (!isInstalled) return join(projectFolder, projects[project].checkout);
+  if (!isInstalled && projectFolder === sourceRoot) return join(projectFolder, projects[project].checkout);
   const folder = join(projectFolder, projects[project].installed);
   await mkdir(folder, { recursive: true });
   for (const [name, text] of Object.entries(pulumiFiles(project))) {

@@ -1,0 +1,60 @@
+/** The study behind a `ReportCard`, and its judgement. */
+
+import { reportCardHeadline, reportCardOutcome, reportCardRows } from "../../../analysis/study/report-card.ts";
+import type { StudyOptions } from "../../../engine/studies/run-or-resume.ts";
+import type { Experiment } from "../../../schema/experiment.ts";
+import { mapImages } from "../../../schema/images/image-places.ts";
+import type { ExperimentLoader } from "../../../schema/load.ts";
+import { textLoader } from "../../../schema/load.ts";
+import type { Tested } from "../../../schema/results/environment.ts";
+import type { CheckSelection, LoadedStudy } from "../../../schema/study/load.ts";
+import { loadCheck, withScenarios } from "../../../schema/study/load.ts";
+import type { StudyRecord } from "../../../schema/study/record.ts";
+import type { Judgement } from "../stored-verdict.ts";
+
+export interface CardContent {
+  /** The experiment with its overrides and included files, so that a later change to those files has no effect. */
+  readonly source: string;
+  readonly file: string;
+  /** The pinned references, by their place in the experiment. */
+  readonly pins: Readonly<Record<string, string>>;
+  readonly selection: CheckSelection;
+}
+
+/** What the program sends to the process of a card. */
+export interface CardRequest extends CardContent {
+  /** The path of the project's orrery.config.ts, if it has one. */
+  readonly config: string | undefined;
+  readonly tested: Tested;
+  readonly options: StudyOptions;
+}
+
+/** No scenario runs the actions, so the images of upgrades must not count as tested. */
+export const withoutActions = (experiment: Experiment): Experiment => ({ ...experiment, actions: [] });
+
+/** @param key Only an unfinished study with this key is resumed */
+export async function studyOf({ source, file, pins, selection }: CardContent, key = ""): Promise<LoadedStudy> {
+  const load: ExperimentLoader = (changes) => {
+    const loaded = textLoader(source, file)(changes);
+    return { ...loaded, experiment: mapImages(loaded.experiment, (image, place) => pins[place] ?? image) };
+  };
+  const study = await loadCheck(load, {}, selection);
+  return withScenarios({ ...study, key }, study.scenarios ?? []);
+}
+
+/** A scenario that the user has asked for by name must run, whereas `orrery check` only lists it as skipped. */
+export function judgeCard(
+  record: StudyRecord,
+  { only = [], skip = [] }: CheckSelection,
+): Pick<Judgement, "verdict" | "conclusion" | "scenarios"> {
+  const rows = reportCardRows(record);
+  const missing = rows.filter(({ name, state }) => state === "skipped" && only.includes(name) && !skip.includes(name));
+  const outcome = reportCardOutcome(record);
+  const isIncomplete = outcome === "inconclusive" || (outcome === "pass" && missing.length > 0);
+  const reasons = [...rows.filter(({ state }) => state === "fail" || state === "invalid"), ...missing];
+  return {
+    verdict: isIncomplete ? "invalid" : outcome,
+    conclusion: [reportCardHeadline(record), ...reasons.map(({ name, result }) => `${name}: ${result}`)].join(" "),
+    scenarios: Object.fromEntries(rows.map(({ name, state }) => [name, state])),
+  };
+}
