@@ -1,11 +1,13 @@
 /** Each test fails if a new version of Pulumi's engine changes one of the private details that Orrery uses. */
 import { existsSync } from "node:fs";
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { parse } from "yaml";
 import { stackRecords } from "../../engine/network/pulumi/known-namespaces.ts";
 import { recordedResourcesIn } from "../../engine/network/pulumi/recorded-resources.ts";
@@ -115,4 +117,15 @@ test("an error in `apply` fails the update", async () => {
   });
   expect(code).not.toBe(0);
   expect(stdout).toContain("error in apply");
+});
+
+test("an inline program that cannot reach the engine fails the update, which deletes nothing", async () => {
+  const settings = createRequire(import.meta.url)("@pulumi/pulumi/runtime/settings.js");
+  const firstRequest = vi.spyOn(settings, "setRootResource").mockImplementation(async () => {
+    await delay(1_000); // The SDK would notice the error if other requests were still pending.
+    throw Object.assign(new Error("no connection"), { code: 14 });
+  });
+  const { code, stdout } = await update().finally(() => firstRequest.mockRestore());
+  expect(stdout).not.toContain("deleted");
+  expect(code).not.toBe(0);
 });
