@@ -136,8 +136,9 @@ export async function verifyImages(
   });
 }
 
+/** The repository has the image's own name, which can differ from the one in its local reference. */
 export const taggedReferenceIn = (registry: Registry, image: BuiltImage): string =>
-  `${registry.prefix}/${image.reference.slice(image.reference.lastIndexOf("/") + 1)}`;
+  `${registry.prefix}/${image.name}${image.reference.slice(image.reference.lastIndexOf(":"))}`;
 
 type Command = (args: readonly string[]) => Promise<string>;
 

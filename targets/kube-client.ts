@@ -107,7 +107,7 @@ export function kubeConfigOf(connection: TargetConnection): KubeConfig {
   if (config.getContextObject(connection.context) === null) {
     const known = config.getContexts().map((context) => context.name);
     throw new EnvironmentError(
-      `The kubeconfig ${connection.kubeconfig} has no context "${connection.context}".`,
+      `The kubeconfig${isKubeconfigText(connection.kubeconfig) ? "" : ` ${connection.kubeconfig}`} has no context "${connection.context}".`,
       known.length === 0 ? "It has no contexts." : `It has ${known.join(", ")}.`,
     );
   }
