@@ -221,6 +221,13 @@ export const suites = {
     include: integration("pulumi-internals"),
     covers: ["pulumi-internals", "toolchain/versions.ts", "node_modules/@pulumi/pulumi"],
   },
+  /** Random sequences of updates through Pulumi's engine, on a simulated cluster: a release needs a pass for its content. */
+  "gate-model": {
+    level: "ci",
+    isEndurance: true,
+    include: integration("gate-model"),
+    covers: ["library/pulumi", "stacks/component", "engine/{run/tested,network/drift}", "test/support/gate"],
+  },
   browser: {
     level: "ci",
     onlyIfChanged: true,
