@@ -196,7 +196,7 @@ export const suites = {
   /** The components in a user's own program, with plain `pulumi`. */
   pulumi: {
     level: "ci",
-    include: e2e("pulumi", "pulumi-card", "pulumi-data", "pulumi-gate"),
+    include: e2e("pulumi", "pulumi-card", "pulumi-data"),
     setup: ["cluster"],
     covers: ["library/pulumi", "stacks", "examples/pulumi", "bin", "pulumi-internals"],
   },
@@ -270,6 +270,13 @@ export const suites = {
     level: "all",
     include: integration("oldest-node"),
     covers: ["cli/orrery.js", "cli/commands"],
+  },
+  /** Each way in which an untested build could get past a `Run`. */
+  gate: {
+    level: "all",
+    include: e2e("pulumi-gate"),
+    setup: ["cluster"],
+    covers: ["library/pulumi", "stacks/component", "engine/run/tested"],
   },
   /** The package in projects that already have the newest or the oldest supported SDKs of Pulumi. */
   "pulumi-versions": {
