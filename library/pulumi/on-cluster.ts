@@ -22,6 +22,7 @@ import { judgeRun } from "../../engine/run/judge/judge.ts";
 import type { RunContext } from "../../engine/run/request.ts";
 import { placeOf } from "../../engine/run/request.ts";
 import { programsFingerprint } from "../../engine/run/tested/record.ts";
+import { findOverwritten } from "../../engine/run/tested/verify.ts";
 import type { DriftPolicy } from "../../engine/session.ts";
 import { knownValue } from "../../pulumi-internals/outputs.ts";
 import { resourcesInState } from "../../pulumi-internals/stack-state.ts";
@@ -142,7 +143,10 @@ export async function allowedDifferences(
 ): Promise<string[]> {
   const place = placeOf(request);
   const drift = await findDrift(place.config, await appliedResourcesOf(network, place.namespace));
-  const differences = describeDrift(drift).map(textRedactor(network.inputs.secretImages));
+  const overwritten = await findOverwritten(place, (await network.tracker?.declared()) ?? []);
+  const differences = [...new Set(describeDrift([...drift, ...overwritten]))].map(
+    textRedactor(network.inputs.secretImages),
+  );
   // The Job of a declared run has ended by now, so its own upgrade is expected.
   const isOwnUpgrade =
     network.children.some(({ type }) => type === workloadRunType) && upgradesMembers(request.loaded.experiment);

@@ -144,7 +144,7 @@ async function objectsOf({ tracker, children }: PreparedNetwork): Promise<object
         : [],
     ),
   );
-  return declared && templates && { declared, templates };
+  return declared && templates && { declared: declared.map(({ hash }) => hash), templates };
 }
 
 /** A network cannot prepare for a run that is declared later, as in `apply` or in another language. */

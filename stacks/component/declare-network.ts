@@ -129,8 +129,9 @@ export async function declareNetwork(parent: pulumi.Resource, component: string,
       withholdHosts(plan, state, connect),
       (child) => void children.push(child),
       inputs.transformation,
-      ...(tracker === undefined ? [] : [tracker.transformation]),
+      // The tracker comes after the renewal, so that an object of an earlier generation counts as not updated.
       ...ofRenewal,
+      ...(tracker === undefined ? [] : [tracker.transformation]),
       ...(forRuns?.keepsScale && keepsData ? [ignoreScale] : []),
     ],
   });

@@ -14,9 +14,9 @@ type Fields = Readonly<Record<string, unknown>>;
 
 /** An object that determines what the pods run. */
 export interface DeclaredObject {
-  readonly apiVersion: string;
-  readonly kind: string;
-  readonly metadata: { readonly name: string; readonly namespace: string };
+  readonly type: string;
+  /** The inputs before the user's transformations. */
+  readonly inputs: Fields;
   /** The hash of the declared inputs, which the object has as an annotation once Pulumi has applied them. */
   readonly hash: string;
 }
@@ -30,6 +30,7 @@ export class ObjectTracker {
   readonly #registered: { readonly type: string; readonly name: string }[] = [];
   /** The resources that this update has created or changed, by type and name. */
   readonly #changed = new Map<string, { readonly inputs: Fields; readonly outputs: Fields; readonly isNew: boolean }>();
+  readonly #reverted: { readonly type: string; readonly inputs: Fields }[] = [];
   #hook: pulumi.ResourceHook | undefined;
 
   /** @param state The network's resources at the start of the update */
@@ -40,9 +41,17 @@ export class ObjectTracker {
   /** A backend need not save the state during an update, so hooks report the changes of this update. */
   static async create(component: pulumi.Resource, state: StateResources): Promise<ObjectTracker> {
     const tracker = new ObjectTracker(state);
-    const record: pulumi.ResourceHookFunction = async ({ type, name, newInputs, newOutputs, oldInputs }) => {
+    const record: pulumi.ResourceHookFunction = async ({
+      type,
+      name,
+      newInputs,
+      newOutputs,
+      oldInputs,
+      oldOutputs,
+    }) => {
       // A hook receives secret values as outputs.
-      const [inputs = {}, outputs = {}] = (await knownValue([newInputs, newOutputs])) ?? [];
+      const [inputs = {}, outputs = {}, before = {}] = (await knownValue([newInputs, newOutputs, oldOutputs])) ?? [];
+      if (isReverted(before, outputs)) tracker.#reverted.push({ type, inputs });
       tracker.#changed.set(`${type}::${name}`, { inputs, outputs, isNew: Object.keys(oldInputs ?? {}).length === 0 });
     };
     if (!isMocked()) tracker.#hook = await registerHook(`${await knownValue(component.urn)}/applied`, record);
@@ -62,7 +71,7 @@ export class ObjectTracker {
     // Pulumi does not apply the declared inputs of an object that ignores changes.
     if (!trackedType.test(type) || opts.ignoreChanges?.length || props.metadata?.name === rootSecretName)
       return { props, opts: observed };
-    const declared = this.#describe(props);
+    const declared = this.#describe(type, props);
     this.#declared.push(declared);
     // A promise, unlike an output, adds no dependencies that could make Pulumi replace the object.
     const annotation = declared.then((object) => object?.hash ?? unknownOutput<string>());
@@ -70,13 +79,12 @@ export class ObjectTracker {
     return { props: { ...props, metadata: { ...props.metadata, annotations } }, opts: observed };
   };
 
-  async #describe(props: pulumi.Inputs): Promise<DeclaredObject | undefined> {
+  async #describe(type: string, props: pulumi.Inputs): Promise<DeclaredObject | undefined> {
     const known = await knownValue(props);
     const key = (await pulumi.isSecret(pulumi.output(props))) ? await this.#rootSecret.promise : "";
     if (known === undefined || key === undefined) return undefined;
-    const { apiVersion, kind, metadata } = Object(known);
     const hash = createHmac("sha256", key).update(canonicalJson(known)).digest("hex").slice(0, 32);
-    return { apiVersion, kind, metadata: { name: metadata.name, namespace: metadata.namespace }, hash };
+    return { type, inputs: Object(known), hash };
   }
 
   /** Returns the objects that the program declares, or undefined if some of their inputs are unknown. */
@@ -97,12 +105,24 @@ export class ObjectTracker {
     });
   }
 
+  /** Returns the ConfigMaps and Secrets in which this update has undone a change by hand. No pod restarts for that. */
+  reverted(): readonly { readonly type: string; readonly inputs: Fields }[] {
+    return this.#reverted;
+  }
+
   /** Returns true if this update has created the namespace, which therefore holds no earlier data. */
   hasCreated(namespace: string): boolean {
     return [...this.#changed.values()].some(
       ({ inputs, isNew }) => isNew && inputs.kind === "Namespace" && Object(inputs.metadata).name === namespace,
     );
   }
+}
+
+/** Returns true if the data of an object has changed, although its declaration is the same. */
+function isReverted(before: Fields, after: Fields): boolean {
+  const hashOf = ({ metadata }: Fields): unknown => Object(metadata).annotations?.[declaredAnnotation];
+  const dataOf = ({ data, binaryData }: Fields) => canonicalJson({ data, binaryData });
+  return hashOf(before) !== undefined && hashOf(before) === hashOf(after) && dataOf(before) !== dataOf(after);
 }
 
 function withEntry(annotations: pulumi.Input<Fields> | undefined, hash: pulumi.Input<unknown>): pulumi.Input<Fields> {

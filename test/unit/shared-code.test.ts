@@ -39,7 +39,9 @@ test("shared code does not refer to any preset by name", async () => {
 
 test("the engine and the library leave the output, the signals and the exit code to their caller", async () => {
   const pattern = /process\.(std(in|out|err)|exit|on\b|once\b)|"node:(process|tty)"/;
-  expect(await linesMatching(pattern, globSync("{engine,library}/**/*.ts"))).toEqual([]);
+  // The child process of a report card is itself a caller of the engine.
+  const files = globSync("{engine,library}/**/*.ts").filter((file) => file !== "library/pulumi/card/child-main.ts");
+  expect(await linesMatching(pattern, files)).toEqual([]);
 });
 
 /** These files may name checkers, because they define released formats or interfaces with checker-specific fields. */

@@ -37,10 +37,22 @@ export async function restoreObjects(
   for (const resource of resources.filter((one) => !isStatefulSet(one))) await restore(resource);
   const files = drift
     .filter(({ fields }) => fields?.some(({ path }) => !path.startsWith("metadata.")) ?? true)
-    .map(({ resource }) => identityOf(resource));
-  const isStale = (pod: V1Pod) => files.some(({ kind, name }) => filesOf(pod).has(`${kind.toLowerCase()}/${name}`));
-  await rollOut(place, { sets: resources.filter(isStatefulSet), change: restore, isStale }, session);
+    .map(({ resource }) => resource);
+  await rollOut(place, { sets: resources.filter(isStatefulSet), change: restore, isStale: readsAnyOf(files) }, session);
 }
+
+/** Restarts the pods that use one of the ConfigMaps or Secrets, one at a time. */
+export async function restartReaders(
+  place: RunPlace,
+  files: readonly AppliedResource[],
+  session: Session,
+): Promise<void> {
+  if (files.length === 0) return;
+  await rollOut(place, { sets: [], change: async () => {}, isStale: readsAnyOf(files) }, session);
+}
+
+const readsAnyOf = (files: readonly AppliedResource[]) => (pod: V1Pod) =>
+  files.map(identityOf).some(({ kind, name }) => filesOf(pod).has(`${kind.toLowerCase()}/${name}`));
 
 const isStatefulSet = ({ type }: AppliedResource): boolean => type.endsWith(":StatefulSet");
 

@@ -8,26 +8,22 @@ import type { DeclaredObject } from "../../../stacks/component/tracked-objects.t
 import { coreApi } from "../../../targets/kube-client.ts";
 import { mapLimited } from "../../../workloads/core/map-limited.ts";
 import type { RunPlace } from "../../network/cluster/run-objects.ts";
+import type { DriftedObject } from "../../network/drift/find-drift.ts";
 import { findDrift } from "../../network/drift/find-drift.ts";
-import type { AppliedResource } from "../../network/drift/live-objects.ts";
 import { objectText, readLiveObject } from "../../network/drift/live-objects.ts";
 
 const concurrentReads = 16;
 
 /** @throws RunFailure unless every object has its declared inputs, and every pod has its current template */
-export async function requireDeclaredContent(
-  place: RunPlace,
-  objects: readonly DeclaredObject[],
-  applied: readonly AppliedResource[],
-): Promise<void> {
+export async function requireDeclaredContent(place: RunPlace, objects: readonly DeclaredObject[]): Promise<void> {
   const { items: pods } = await coreApi(place.config).listNamespacedPod({
     namespace: place.namespace,
     labelSelector: networkSelector,
   });
   const ofObjects = await mapLimited(objects, (object) => differencesOf(place, object, pods), concurrentReads);
   // `drift: "allow"` must not let another image take the place of the declared one.
-  const workloads = applied.filter(({ type }) => /:(StatefulSet|Deployment)$/.test(type));
-  const otherImages = (await findDrift(place.config, workloads)).flatMap(({ resource, fields = [] }) =>
+  const workloads = objects.filter(({ type }) => /:(StatefulSet|Deployment)$/.test(type));
+  const otherImages = (await findOverwritten(place, workloads)).flatMap(({ resource, fields = [] }) =>
     fields
       .filter(({ path }) => path.endsWith(".image"))
       .map(({ path }) => `${objectText(resource)}: ${path} was changed by hand`),
@@ -43,9 +39,24 @@ export async function requireDeclaredContent(
   );
 }
 
-async function differencesOf({ config }: RunPlace, { hash, ...inputs }: DeclaredObject, pods: readonly V1Pod[]) {
-  const name = `${inputs.kind} ${inputs.metadata.name}`;
-  const live = await readLiveObject(config, { type: "", inputs });
+/**
+ * Returns the declared fields to which someone else has given another value. A refresh copies such a value into the state, so
+ * a comparison with the applied inputs misses it. Added and missing fields do not count, because a transformation can cause them.
+ */
+export async function findOverwritten(
+  { config }: RunPlace,
+  objects: readonly DeclaredObject[],
+): Promise<DriftedObject[]> {
+  return (await findDrift(config, objects)).flatMap(({ resource, fields = [] }) => {
+    const overwritten = fields.filter(({ planned, live }) => planned !== undefined && live !== undefined);
+    return overwritten.length === 0 ? [] : { resource, fields: overwritten };
+  });
+}
+
+async function differencesOf({ config }: RunPlace, object: DeclaredObject, pods: readonly V1Pod[]) {
+  const { hash, inputs } = object;
+  const name = objectText(object);
+  const live = await readLiveObject(config, object);
   if (live === undefined) return [`${name} is missing`];
   const applied = live.metadata?.annotations?.[declaredAnnotation];
   if (applied === undefined) return [`${name} was not updated, or a transformation has removed its annotations`];

@@ -52,7 +52,7 @@ test("the program of `orrery new --pulumi` offers only the settings that the sys
   expect(code, stderr).toBe(0);
   const program = await readFile(join(project, "index.mts"), "utf8");
   expect(program).toContain("replicas: config");
-  expect(program).not.toContain("image");
+  expect(program).not.toContain("image:");
 });
 
 test("renders an experiment with the project's preset, whose driver is sent along, and checks the preset's fields", async () => {

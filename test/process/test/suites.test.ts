@@ -67,7 +67,18 @@ test("every recorded release is in the list that the tests use", () => {
 
 describe("the suites of .ci/run", () => {
   const independent = ["unit", "slow", "process"];
-  const always = [...independent, "first", "faults", "chain", "quorum", "ceramic", "releases", "card", "pulumi"];
+  const always = [
+    ...independent,
+    "first",
+    "faults",
+    "chain",
+    "quorum",
+    "ceramic",
+    "releases",
+    "card",
+    "pulumi",
+    "gate-model",
+  ];
   const selected = (...changed: string[]) => fixedSet.filter((name) => !unchangedSuites(changed).includes(name));
 
   test("are the same for no change, for shared code and for a README", () => {
