@@ -6,7 +6,7 @@ import { workloadObjects } from "../../components/workload/workload-run.ts";
 import type { RunPlace } from "../../engine/network/cluster/run-objects.ts";
 import { removeRunObjects } from "../../engine/network/cluster/run-objects.ts";
 import { findDrift } from "../../engine/network/drift/find-drift.ts";
-import { restartReaders, restoreObjects, undoUpgrades } from "../../engine/network/drift/restore.ts";
+import { restartStalePods, restoreObjects, undoUpgrades } from "../../engine/network/drift/restore.ts";
 import { waitForRollouts } from "../../engine/network/drift/rollouts.ts";
 import type { RunHost } from "../../engine/run/deploy/run-deployment.ts";
 import { executeOnHost } from "../../engine/run/execute.ts";
@@ -44,7 +44,7 @@ export async function verifyAndRun(inputs: VerifiedRun): Promise<Judgement> {
       await removeRunObjects(place);
       const applied = await appliedResourcesOf(network, place.namespace);
       await undoUpgrades(place, applied, request);
-      await restartReaders(place, network.tracker?.reverted() ?? [], request);
+      await restartStalePods(place, request);
       if (drift === "restore") {
         await restoreObjects(place, await findDrift(place.config, applied), request);
         await waitForRollouts(place, request);

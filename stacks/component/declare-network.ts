@@ -111,7 +111,7 @@ export async function declareNetwork(parent: pulumi.Resource, component: string,
   const children: pulumi.ResourceTransformationArgs[] = [];
   const guardsData =
     request.checks === undefined ? [] : await dataGuards({ parent, state, stackState, connect, isRenewed });
-  const tracker = forRuns && (await ObjectTracker.create(parent, state));
+  const tracker = forRuns && (await ObjectTracker.create(parent, state, connect));
   const ofConfigMaps = await withMutableConfigMaps(name, target.provider, parent);
   const declared = declareSimulation(parent, name, {
     deployed: { ...plan.deployed, keepsSizes: isPreview },

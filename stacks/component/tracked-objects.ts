@@ -1,6 +1,7 @@
 /** Records what a program declares for a network and what Pulumi applies, so that a run can compare both with the cluster. */
 
 import { createHmac } from "node:crypto";
+import type { KubeConfig } from "@kubernetes/client-node";
 import * as pulumi from "@pulumi/pulumi";
 import { declaredAnnotation } from "../../components/kubernetes/labels.ts";
 import { knownValue, unknownOutput } from "../../pulumi-internals/outputs.ts";
@@ -9,6 +10,7 @@ import type { StateResources } from "../../pulumi-internals/stack-state.ts";
 import { inputsField } from "../../pulumi-internals/state-fields.ts";
 import { canonicalJson } from "../../schema/files/canonical-json.ts";
 import { rootSecretName } from "./network-state.ts";
+import { markStalePods } from "./stale-pods.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -30,7 +32,6 @@ export class ObjectTracker {
   readonly #registered: { readonly type: string; readonly name: string }[] = [];
   /** The resources that this update has created or changed, by type and name. */
   readonly #changed = new Map<string, { readonly inputs: Fields; readonly outputs: Fields; readonly isNew: boolean }>();
-  readonly #reverted: { readonly type: string; readonly inputs: Fields }[] = [];
   #hook: pulumi.ResourceHook | undefined;
 
   /** @param state The network's resources at the start of the update */
@@ -39,7 +40,11 @@ export class ObjectTracker {
   }
 
   /** A backend need not save the state during an update, so hooks report the changes of this update. */
-  static async create(component: pulumi.Resource, state: StateResources): Promise<ObjectTracker> {
+  static async create(
+    component: pulumi.Resource,
+    state: StateResources,
+    connect: () => Promise<KubeConfig | undefined>,
+  ): Promise<ObjectTracker> {
     const tracker = new ObjectTracker(state);
     const record: pulumi.ResourceHookFunction = async ({
       type,
@@ -51,8 +56,9 @@ export class ObjectTracker {
     }) => {
       // A hook receives secret values as outputs.
       const [inputs = {}, outputs = {}, before = {}] = (await knownValue([newInputs, newOutputs, oldOutputs])) ?? [];
-      if (isReverted(before, outputs)) tracker.#reverted.push({ type, inputs });
       tracker.#changed.set(`${type}::${name}`, { inputs, outputs, isNew: Object.keys(oldInputs ?? {}).length === 0 });
+      const config = isReverted(before, outputs) ? await connect() : undefined;
+      if (config !== undefined) await markStalePods(config, outputs);
     };
     if (!isMocked()) tracker.#hook = await registerHook(`${await knownValue(component.urn)}/applied`, record);
     return tracker;
@@ -105,11 +111,6 @@ export class ObjectTracker {
     });
   }
 
-  /** Returns the ConfigMaps and Secrets in which this update has undone a change by hand. No pod restarts for that. */
-  reverted(): readonly { readonly type: string; readonly inputs: Fields }[] {
-    return this.#reverted;
-  }
-
   /** Returns true if this update has created the namespace, which therefore holds no earlier data. */
   hasCreated(namespace: string): boolean {
     return [...this.#changed.values()].some(
@@ -118,7 +119,7 @@ export class ObjectTracker {
   }
 }
 
-/** Returns true if the data of an object has changed, although its declaration is the same. */
+/** Returns true if an update has undone an edit: the object's data has changed, and its declaration has not. */
 function isReverted(before: Fields, after: Fields): boolean {
   const hashOf = ({ metadata }: Fields): unknown => Object(metadata).annotations?.[declaredAnnotation];
   const dataOf = ({ data, binaryData }: Fields) => canonicalJson({ data, binaryData });

@@ -4,6 +4,7 @@ import { expect, test } from "vitest";
 import { exec } from "../../toolchain/exec.ts";
 import { describeExtended } from "../support/extended.ts";
 import { holes } from "../support/gate/holes.ts";
+import type { Step } from "../support/gate/steps.ts";
 import { isFullLength, testSeed } from "../support/level.ts";
 
 const timeout = isFullLength ? 14_400_000 : 1_800_000;
@@ -38,6 +39,21 @@ test("the model finds each hole that is put back", async () => {
   const found = Object.keys(holes).map((title) => [title, expect.stringMatching(/^untested content: release-/)]);
   expect((await runModel("holes", "open")).violations).toEqual(Object.fromEntries(found));
 });
+
+const editedFile = { byHand: "file", command: "refresh" } as const;
+const sequencesWithEdits: Record<string, Step[]> = {
+  "is skipped by the update": [{}, editedFile, { set: { trigger: 1 }, select: "exclude files" }, {}],
+  "is undone before the update that runs": [{}, editedFile, {}, { set: { trigger: 1 } }],
+};
+
+test.for(Object.entries(sequencesWithEdits))(
+  "no run tests a file that was edited, refreshed, and %s",
+  async ([, steps]) => {
+    const { violations, details, passes } = await runModel(JSON.stringify(steps));
+    expect(violations, details).toEqual({});
+    expect(passes).toBe(2);
+  },
+);
 
 describeExtended("without the holes", () => {
   test("the same steps break no rule", async () => {

@@ -4,6 +4,7 @@ import type { V1Pod } from "@kubernetes/client-node";
 import { dataChangesOf, dataLossProblems } from "../../../components/kubernetes/stored-data.ts";
 import { dataRecordName, incompatibleVersionsKey, versionText } from "../../../schema/actions/upgrades.ts";
 import { InputError } from "../../../schema/errors.ts";
+import { isMarkedStale, usesFile } from "../../../stacks/component/stale-pods.ts";
 import { coreApi, ifFound } from "../../../targets/kube-client.ts";
 import type { Session } from "../../session.ts";
 import type { RunPlace } from "../cluster/run-objects.ts";
@@ -37,35 +38,19 @@ export async function restoreObjects(
   for (const resource of resources.filter((one) => !isStatefulSet(one))) await restore(resource);
   const files = drift
     .filter(({ fields }) => fields?.some(({ path }) => !path.startsWith("metadata.")) ?? true)
-    .map(({ resource }) => resource);
-  await rollOut(place, { sets: resources.filter(isStatefulSet), change: restore, isStale: readsAnyOf(files) }, session);
+    .map(({ resource }) => identityOf(resource));
+  const isStale = (pod: V1Pod) => files.some((file) => usesFile(pod, file));
+  await rollOut(place, { sets: resources.filter(isStatefulSet), change: restore, isStale }, session);
 }
 
-/** Restarts the pods that use one of the ConfigMaps or Secrets, one at a time. */
-export async function restartReaders(
-  place: RunPlace,
-  files: readonly AppliedResource[],
-  session: Session,
-): Promise<void> {
-  if (files.length === 0) return;
-  await rollOut(place, { sets: [], change: async () => {}, isStale: readsAnyOf(files) }, session);
+/** Restarts the pods that ran while a file was edited, if an update has undone the edit since. */
+export async function restartStalePods(place: RunPlace, session: Session): Promise<void> {
+  const { items } = await coreApi(place.config).listNamespacedPod({ namespace: place.namespace });
+  if (items.some(isMarkedStale))
+    await rollOut(place, { sets: [], change: async () => {}, isStale: isMarkedStale }, session);
 }
-
-const readsAnyOf = (files: readonly AppliedResource[]) => (pod: V1Pod) =>
-  files.map(identityOf).some(({ kind, name }) => filesOf(pod).has(`${kind.toLowerCase()}/${name}`));
 
 const isStatefulSet = ({ type }: AppliedResource): boolean => type.endsWith(":StatefulSet");
-
-/** Returns the ConfigMaps and Secrets in a pod's volumes and variables, such as `configmap/peers`. */
-function filesOf({ spec }: V1Pod): Set<string> {
-  const references = (value: unknown): string[] =>
-    Object.entries(typeof value === "object" ? (value ?? {}) : {}).flatMap(([key, child]) => {
-      const [, kind] = /^(configMap|secret)(Ref|KeyRef)?$/.exec(key) ?? [];
-      const { name, secretName = name } = Object(child);
-      return kind === undefined ? references(child) : `${kind.toLowerCase()}/${secretName}`;
-    });
-  return new Set(references(spec));
-}
 
 interface ExperimentSession extends Session {
   readonly loaded: { readonly experiment: { readonly network: object } };
