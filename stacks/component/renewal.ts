@@ -2,6 +2,7 @@
 
 import * as pulumi from "@pulumi/pulumi";
 import { shortHash } from "../../components/kubernetes/short-hash.ts";
+import { isMocked } from "../../pulumi-internals/runtime.ts";
 import type { StateResources } from "../../pulumi-internals/stack-state.ts";
 
 /** Counts how often a network has been replaced. The objects of its first deployment do not have this label. */
@@ -33,7 +34,8 @@ export async function planRenewal(state: StateResources, request: RenewalRequest
     request !== undefined &&
     // An interrupted replacement starts again.
     (hasOlderMembers || token !== labelOf(namespace, tokenLabel) || (await request.isNeeded()));
-  const generation = isRenewed ? latest + 1 : latest;
+  // A rendering has no stored verdict, so a new generation would make every object differ in a pull request's preview.
+  const generation = isRenewed && !isMocked() ? latest + 1 : latest;
   const transformation: pulumi.ResourceTransformation = ({ type, props, opts }) => {
     if (!type.startsWith("kubernetes:") || opts.id !== undefined) return undefined;
     const labels = {

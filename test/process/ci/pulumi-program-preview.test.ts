@@ -30,7 +30,9 @@ test("a change to the program that would lose data is reported as the stack's er
     async (project) => {
       const program = await readFile(join(project, "index.mts"), "utf8");
       const smaller = 'file: "chain.yaml", set: { "network.volume.storage": "1Mi" },';
-      await writeFile(join(project, "index.mts"), program.replace('file: "chain.yaml",', smaller));
+      // A fresh run discards the data anyway.
+      const edited = program.replace('file: "chain.yaml",', smaller).replace("fresh: true", "fresh: false");
+      await writeFile(join(project, "index.mts"), edited);
     },
     ["kind"],
   );
