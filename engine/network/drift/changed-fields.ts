@@ -14,6 +14,8 @@ export interface ChangedField {
   readonly pointer: string;
   readonly planned: unknown;
   readonly live: unknown;
+  /** True if no manager has set the live value, so it comes from a default or an admission controller. */
+  readonly isDefault?: true;
 }
 
 /** A tree of fields in the notation of `managedFields`. */
@@ -44,7 +46,8 @@ export function changedFields(planned: object, live: KubernetesObject): ChangedF
 
 function compare(field: Field): ChangedField[] {
   const { path, pointer, planned, live, own, foreign } = field;
-  const changed = [{ path: path.slice(1), pointer, planned, live }];
+  const isDefault = live !== undefined && own.length === 0 && foreign.length === 0;
+  const changed = [{ path: path.slice(1), pointer, planned, live, ...(isDefault && { isDefault }) }];
   const hasForeignParts = !foreign.every(isEmpty);
   if (identityPath.test(path) || (own.some(isEmpty) && !hasForeignParts)) return [];
   if (planned === undefined) {

@@ -41,14 +41,17 @@ export async function requireDeclaredContent(place: RunPlace, objects: readonly 
 
 /**
  * Returns the declared fields to which someone else has given another value. A refresh copies such a value into the state, so
- * a comparison with the applied inputs misses it. Added and missing fields do not count, because a transformation can cause them.
+ * a comparison with the applied inputs misses it. Added, missing and defaulted fields do not count, because a
+ * transformation can cause them.
  */
 export async function findOverwritten(
   { config }: RunPlace,
   objects: readonly DeclaredObject[],
 ): Promise<DriftedObject[]> {
   return (await findDrift(config, objects)).flatMap(({ resource, fields = [] }) => {
-    const overwritten = fields.filter(({ planned, live }) => planned !== undefined && live !== undefined);
+    const overwritten = fields.filter(
+      ({ planned, live, isDefault }) => planned !== undefined && live !== undefined && !isDefault,
+    );
     return overwritten.length === 0 ? [] : { resource, fields: overwritten };
   });
 }

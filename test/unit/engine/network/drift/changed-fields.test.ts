@@ -53,3 +53,11 @@ test("a file is shown from its first difference, and a secret is not shown", () 
   expect(linesOf("ConfigMap", fields).join()).toMatch(/data.file is …x{20}new" \(planned: …x{20}old"\)$/);
   expect(linesOf("Secret", fields)).toEqual(["Secret a: data.file has changed"]);
 });
+
+test.each([
+  [{ "f:spec": { "f:other": {} } }, true],
+  [{ "f:spec": { "f:runAsUser": {} } }, undefined],
+])("a changed value is a default only if no manager has set it: %j", (fieldsV1, isDefault) => {
+  const live = { metadata: { managedFields: [{ manager: "kubectl-edit", fieldsV1 }] }, spec: { runAsUser: 2000 } };
+  expect(changedFields({ spec: { runAsUser: 1000 } }, live).map((field) => field.isDefault)).toEqual([isDefault]);
+});
