@@ -59,6 +59,7 @@ fn a_new_coordinator_leaves_all_links_as_they_are() {
             .collect::<Vec<_>>()
     };
     mesh.all_linked();
+    sleep(Duration::from_millis(500)); // The catch-up on a new link is recorded after the link exists.
     let before = made(&mesh);
     mesh.replace_coordinator(10);
     sleep(Duration::from_millis(500)); // for links that would end
