@@ -71,7 +71,7 @@ function exampleWithSchemaPath(file: string): string {
   return `# yaml-language-server: $schema=${schema.startsWith(".") ? schema : `./${schema}`}\n${text}`;
 }
 
-/** What the Pulumi template needs to know about an experiment. */
+/** The experiment for which the Pulumi template is written. */
 export interface ProgramSubject {
   /** The paths from the working directory: one experiment file, or Keramik's files. */
   readonly files: readonly string[];

@@ -66,6 +66,10 @@ export class RunFailure extends Error {
   }
 }
 
+/** Returns true for an error whose message is written for the user. Any other error is a defect. */
+export const isExpectedError = (error: unknown): error is InputError | EnvironmentError | RunFailure =>
+  error instanceof InputError || error instanceof EnvironmentError || error instanceof RunFailure;
+
 /** Joins up to three names, followed by the number of remaining names. */
 export const formatNameList = (names: readonly string[]): string =>
   names.length <= 3 ? names.join(", ") : `${names.slice(0, 3).join(", ")} and ${names.length - 3} more`;

@@ -15,7 +15,7 @@ import { projectFolder } from "../../engine/network/pulumi/project.ts";
 import { chooseTarget, targetName } from "../../engine/run/prepare/target.ts";
 import { workOptions } from "../../engine/session.ts";
 import { withKubernetesPlugin } from "../../pulumi-internals/force-new.ts";
-import { EnvironmentError, fileInputError, InputError, RunFailure } from "../../schema/errors.ts";
+import { EnvironmentError, fileInputError, InputError, isExpectedError } from "../../schema/errors.ts";
 import { loadExperiment } from "../../schema/load.ts";
 import { previewSchema } from "../../schema/results/preview.ts";
 import { studySchemaVersion } from "../../schema/study/study.ts";
@@ -155,8 +155,7 @@ async function previewWithEngine(
       const { events } = await stack.preview(connection, loaded, config, session.signals);
       previewed.push({ ...place, engine: engineChanges(events) });
     } catch (error) {
-      if (!(error instanceof RunFailure || error instanceof InputError || error instanceof EnvironmentError))
-        throw error;
+      if (!isExpectedError(error)) throw error;
       previewed.push({ ...place, error: error.message });
     }
   }

@@ -14,7 +14,7 @@ import { describedRuns } from "../../engine/run/journal/description.ts";
 import { openJournal } from "../../engine/run/journal/journal.ts";
 import type { ChosenTarget } from "../../engine/run/prepare/target.ts";
 import { newRunId, placeOf } from "../../engine/run/request.ts";
-import { testedImagesOf } from "../../engine/run/tested/tested-images.ts";
+import { referencesOf, testedImagesOf } from "../../engine/run/tested/tested-images.ts";
 import { requireDeclaredContent } from "../../engine/run/tested/verify.ts";
 import { knownValue } from "../../pulumi-internals/outputs.ts";
 import { RunFailure } from "../../schema/errors.ts";
@@ -61,7 +61,7 @@ export async function verifyAndRun(inputs: VerifiedRun): Promise<Judgement> {
   return {
     ...verdict,
     conclusion: data === "new" ? conclusion : `${conclusion} The network had data from before this run.`,
-    images: Object.fromEntries(Object.entries(images).map(([place, { reference }]) => [place, reference])),
+    images: referencesOf(images),
     hasSecrets: network.inputs.secretImages.length > 0,
   };
 }

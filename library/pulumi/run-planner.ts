@@ -10,6 +10,7 @@ import { isMocked } from "../../pulumi-internals/runtime.ts";
 import type { StateResources } from "../../pulumi-internals/stack-state.ts";
 import { fileInputError, InputError } from "../../schema/errors.ts";
 import type { Experiment } from "../../schema/experiment.ts";
+import { fingerprintOf } from "../../schema/files/canonical-json.ts";
 import { AsyncComponent } from "../../stacks/component/async-component.ts";
 import { InputResolver } from "../../stacks/component/inputs.ts";
 import { fieldsOfRun } from "../overrides.ts";
@@ -23,9 +24,6 @@ import { runArguments } from "./run-inputs.ts";
 import { findStoredVerdict, isConclusive } from "./stored-verdict.ts";
 
 export const runType = "orrery:index:Run";
-
-/** It loads slowly. */
-const importRecord = () => import("../../engine/run/tested/record.ts");
 
 export class RunPlanner implements AnnouncedRun {
   readonly name: string;
@@ -51,17 +49,16 @@ export class RunPlanner implements AnnouncedRun {
     this.#requireValidArguments();
     const { loaded, tested } = await this.#describe(network, rootSecret);
     const stored = findStoredVerdict(state, await this.#identity(loaded.experiment));
-    return !tested || !isConclusive(stored) || stored.declared !== (await importRecord()).fingerprintOf(tested);
+    return !tested || !isConclusive(stored) || stored.declared !== fingerprintOf(tested);
   }
 
   async plan(resource: pulumi.Resource): Promise<PlannedTest> {
     this.#requireValidArguments();
     const network = await AsyncComponent.finished(this.#args.network);
-    const { loaded, tested: declared } = await this.#describe(network, await knownValue(network.rootSecret));
-    requirePrepared(this.name, network, loaded.experiment);
-    const { fingerprintOf } = await importRecord();
-    const objects = await objectsOf(network);
     const key = await knownValue(network.rootSecret);
+    const { loaded, tested: declared } = await this.#describe(network, key);
+    requirePrepared(this.name, network, loaded.experiment);
+    const objects = await objectsOf(network);
     const tested = declared && objects && { ...declared, objects: fingerprintOf(objects, key) };
     const run = { ...this.#args, resource, network, loaded, facts: network.facts() };
     const importRun = () => import("./run-on-cluster.ts"); // It loads the engine, which a preview does not need.
@@ -95,7 +92,7 @@ export class RunPlanner implements AnnouncedRun {
       discardData: network.discardToken,
     });
     if (own.hasUnknowns || network.inputs.hasUnknowns || !inputs || !rootSecret || isMocked()) return { loaded };
-    const { describeTested } = await importRecord();
+    const { describeTested } = await import("../../engine/run/tested/record.ts"); // It loads slowly.
     return {
       loaded,
       tested: await describeTested(loaded.experiment, network.chosen, { drift, fresh, inputs, key: rootSecret }),

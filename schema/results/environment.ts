@@ -62,7 +62,7 @@ export const environmentSchema = z.strictObject({
   drift: z.array(z.string()).optional(),
   /** The content that the verdict applies to; absent unless a Pulumi resource stores the verdict. */
   tested: testedSchema.optional(),
-  /** Whether the network was created for this run or had older data; present for a `Run`. */
+  /** `new` if the network was created for this run, and `kept` if it had older data; present for a `Run`. */
   data: z.enum(["new", "kept"]).optional(),
   versions: z.record(z.string(), z.string()),
   /** Runs of earlier versions may have "orrery", a substitute for Pulumi's official plugin. */

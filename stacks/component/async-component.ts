@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { knownValue, withheldOutput } from "../../pulumi-internals/outputs.ts";
-import { EnvironmentError, InputError, messageOf, RunFailure } from "../../schema/errors.ts";
+import { isExpectedError, messageOf } from "../../schema/errors.ts";
 import { failProgram, holdBackResources } from "./hold-back.ts";
 
 export interface ComponentSteps<Data> {
@@ -90,7 +90,7 @@ export function throwForPulumi(error: unknown, component?: string): never {
 
 /** Returns the error that {@link throwForPulumi} throws. */
 export function errorForPulumi(error: unknown, component = "orrery:set"): unknown {
-  if (![InputError, EnvironmentError, RunFailure].some((type) => error instanceof type)) return error;
+  if (!isExpectedError(error)) return error;
   const origins = new Map([...settingOfOption, ["--set", component]]);
   const message = messageOf(error).replaceAll(/^--[a-z-]+/gm, (option) => origins.get(option) ?? option);
   // The error rejects every output. For each of them, Pulumi would prefix the message, and Node.js would print a warning.

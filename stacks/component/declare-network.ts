@@ -90,8 +90,8 @@ export async function declareNetwork(parent: pulumi.Resource, component: string,
   const recorded = inputs.hasUnknowns ? { ...fromState, changes: [] } : fromState;
   const members = () => membersInState(state, stackState);
   await checks?.ofPlan({ plan: recorded, isDeployed, members });
-  // An inline program runs again in the same process, and the files may have changed since its last update.
   const rootSecret = request.rootSecret ?? rootSecretKeeper(state);
+  // An inline program runs again in the same process, and the files may have changed since its last update.
   const projectCode = await bundleProjectCode(recorded.experiment, { rereads: request.checks !== undefined });
   const target = await request.createTarget(recorded, isDeployed);
   const connect = async () => {

@@ -1,6 +1,5 @@
 /** Records what a program declares for a network and what Pulumi applies, so that a run can compare both with the cluster. */
 
-import { createHmac } from "node:crypto";
 import type { KubeConfig } from "@kubernetes/client-node";
 import * as pulumi from "@pulumi/pulumi";
 import { declaredAnnotation } from "../../components/kubernetes/labels.ts";
@@ -8,7 +7,7 @@ import { knownValue, unknownOutput } from "../../pulumi-internals/outputs.ts";
 import { isMocked, registerHook } from "../../pulumi-internals/runtime.ts";
 import type { StateResources } from "../../pulumi-internals/stack-state.ts";
 import { inputsField } from "../../pulumi-internals/state-fields.ts";
-import { canonicalJson } from "../../schema/files/canonical-json.ts";
+import { canonicalJson, fingerprintOf } from "../../schema/files/canonical-json.ts";
 import { rootSecretName } from "./network-state.ts";
 import { markStalePods } from "./stale-pods.ts";
 
@@ -89,8 +88,7 @@ export class ObjectTracker {
     const known = await knownValue(props);
     const key = (await pulumi.isSecret(pulumi.output(props))) ? await this.#rootSecret.promise : "";
     if (known === undefined || key === undefined) return undefined;
-    const hash = createHmac("sha256", key).update(canonicalJson(known)).digest("hex").slice(0, 32);
-    return { type, inputs: Object(known), hash };
+    return { type, inputs: Object(known), hash: fingerprintOf(known, key) };
   }
 
   /** Returns the objects that the program declares, or undefined if some of their inputs are unknown. */

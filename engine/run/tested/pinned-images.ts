@@ -28,7 +28,7 @@ export interface PinnedImages {
   readonly unresolved: readonly UnresolvedImage[];
 }
 
-/** What a tag stands for now. */
+/** The current content of a tag. */
 export interface TagContent {
   /** The ID of the image that Docker has under the tag, if the nodes get their images from Docker. */
   readonly dockerId?: string | undefined;

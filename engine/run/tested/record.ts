@@ -1,8 +1,7 @@
 /** Defines what a run tests. Its fingerprint is the only key for a stored verdict. */
 
-import { createHmac } from "node:crypto";
 import type { Experiment } from "../../../schema/experiment.ts";
-import { canonicalJson } from "../../../schema/files/canonical-json.ts";
+import { fingerprintOf } from "../../../schema/files/canonical-json.ts";
 import type { Tested } from "../../../schema/results/environment.ts";
 import type { DriftPolicy } from "../../session.ts";
 import type { ChosenTarget } from "../prepare/target.ts";
@@ -18,10 +17,6 @@ interface TestSettings {
   /** Keeps secrets from being guessed from a hash. It is needed if the experiment or `inputs` have any. */
   readonly key?: string;
 }
-
-/** Returns a short hash of plain data. */
-export const fingerprintOf = (value: unknown, key = ""): string =>
-  createHmac("sha256", key).update(canonicalJson(value)).digest("hex").slice(0, 32);
 
 /** Describes the content that a run is going to test. The result is the same in every checkout. */
 export async function describeTested(

@@ -43,3 +43,6 @@ export async function testedImagesOf(
     [...uses].map(([place, use]) => [place, describe("name" in use ? images(use.name) : use.reference)]),
   );
 }
+
+export const referencesOf = (images: Readonly<Record<string, TestedImage>>): Record<string, string> =>
+  Object.fromEntries(Object.entries(images).map(([place, { reference }]) => [place, reference]));

@@ -10,7 +10,7 @@ import { createReporter } from "../../../engine/events.ts";
 import { useProjectFolder } from "../../../engine/network/pulumi/project.ts";
 import { sessionOf } from "../../../engine/session.ts";
 import { registerBuiltInPresets } from "../../../presets/index.ts";
-import { EnvironmentError, InputError, messageOf, RunFailure } from "../../../schema/errors.ts";
+import { isExpectedError, messageOf, RunFailure } from "../../../schema/errors.ts";
 import { isKubeconfigText } from "../../../targets/kubeconfig.ts";
 import { OrreryHome } from "../../../toolchain/home.ts";
 import { disableGlobalProxy } from "../../../toolchain/proxy.ts";
@@ -53,8 +53,7 @@ async function kubeconfigPath({ network }: ChildRequest, kubeconfig: string, fol
 }
 
 function errorText(error: unknown): string {
-  const isExpected = [InputError, EnvironmentError, RunFailure].some((type) => error instanceof type);
-  return (!isExpected && error instanceof Error && error.stack) || messageOf(error);
+  return (!isExpectedError(error) && error instanceof Error && error.stack) || messageOf(error);
 }
 
 const [request] = await once(process, "message");

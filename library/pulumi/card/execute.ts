@@ -6,12 +6,13 @@ import { withStackLocks } from "../../../engine/network/locks.ts";
 import { stackName } from "../../../engine/network/pulumi/find-stack.ts";
 import { storedSettings } from "../../../engine/network/pulumi/stack-file.ts";
 import { chooseTarget } from "../../../engine/run/prepare/target.ts";
-import { describeTested, fingerprintOf } from "../../../engine/run/tested/record.ts";
-import { testedImagesOf } from "../../../engine/run/tested/tested-images.ts";
+import { describeTested } from "../../../engine/run/tested/record.ts";
+import { referencesOf, testedImagesOf } from "../../../engine/run/tested/tested-images.ts";
 import type { Session } from "../../../engine/session.ts";
 import { programDigests } from "../../../engine/studies/program-digests.ts";
 import { runOrResumeStudy } from "../../../engine/studies/run-or-resume.ts";
 import { messageOf, RunFailure } from "../../../schema/errors.ts";
+import { fingerprintOf } from "../../../schema/files/canonical-json.ts";
 import type { Judgement } from "../stored-verdict.ts";
 import type { CardRequest } from "./study.ts";
 import { judgeCard, studyOf, withoutActions } from "./study.ts";
@@ -41,7 +42,7 @@ export async function executeCard(request: CardRequest, session: Session, run = 
     ...judgeCard(record, selection),
     metrics: "{}",
     report: page,
-    images: Object.fromEntries(Object.entries(images).map(([place, { reference }]) => [place, reference])),
+    images: referencesOf(images),
     hasSecrets: false,
   };
 }

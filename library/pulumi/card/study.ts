@@ -21,7 +21,7 @@ export interface CardContent {
   readonly selection: CheckSelection;
 }
 
-/** What the program sends to the process of a card. */
+/** The request that the program sends to the process of a card. */
 export interface CardRequest extends CardContent {
   /** The path of the project's orrery.config.ts, if it has one. */
   readonly config: string | undefined;

@@ -33,7 +33,7 @@ export interface Volume {
   isDamaged: boolean;
 }
 
-/** What the first container of a pod has read when it started. */
+/** The content that the first container of a pod read when it started. */
 export interface Process {
   readonly build: string;
   /** The contents of all mounted ConfigMaps. */

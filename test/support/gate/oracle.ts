@@ -16,7 +16,7 @@ export interface RecordedLoad extends Load {
   readonly settings: Settings;
 }
 
-/** What a step has done. */
+/** The effects of a step. */
 export interface Effects {
   readonly hasSucceeded: boolean;
   readonly loads: readonly RecordedLoad[];

@@ -1,4 +1,4 @@
-/** What a user does in a sequence, and the generator of random sequences. */
+/** A user's steps in a sequence, and the generator of random sequences. */
 
 import { uniformRandom } from "../random.ts";
 
@@ -10,7 +10,7 @@ const choices = {
   build: ["good", "good-2", "bad", "bad", "no-install", "damages"],
   /** The build to which the run upgrades the members. */
   candidate: ["none", "good", "good-2", "bad"],
-  /** Whether the images are built from files, or pushed to tags that never change their names. */
+  /** The source of the images: files that Orrery builds, or tags that never change their names. */
   source: ["files", "tag"],
   /** The content of a mounted file. */
   file: ["good", "good-2", "bad"],
