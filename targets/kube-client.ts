@@ -156,12 +156,17 @@ function toClusterError(config: KubeConfig, error: unknown): EnvironmentError {
   );
 }
 
-/** Returns true if an object still exists, and has not been deleted and created again. */
-export async function objectExists(config: KubeConfig, { apiVersion = "", kind = "", metadata }: KubernetesObject) {
-  const { name = "", namespace, uid } = metadata ?? {};
+/** Returns the object with the kind and the name of the given one, or undefined if there is none. */
+export async function readObject(config: KubeConfig, { apiVersion = "", kind = "", metadata }: KubernetesObject) {
+  const { name = "", namespace } = metadata ?? {};
   const header = { apiVersion, kind, metadata: { name, ...(namespace !== undefined && { namespace }) } };
-  const found = await withClusterErrors(config, () => ifFound(KubernetesObjectApi.makeApiClient(config).read(header)));
-  return found !== undefined && found.metadata?.uid === uid;
+  return await withClusterErrors(config, () => ifFound(KubernetesObjectApi.makeApiClient(config).read(header)));
+}
+
+/** Returns true if an object still exists, and has not been deleted and created again. */
+export async function objectExists(config: KubeConfig, object: KubernetesObject): Promise<boolean> {
+  const found = await readObject(config, object);
+  return found !== undefined && found.metadata?.uid === object.metadata?.uid;
 }
 
 /** Returns the message of a Kubernetes Status, which the client provides as either an object or a string. */

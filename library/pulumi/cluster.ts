@@ -36,6 +36,8 @@ export interface ChosenCluster extends Pick<NetworkRequest, "traits" | "createTa
   readonly chosen: ChosenTarget;
   /** Pins the images of the network's experiment, or of a run's. It must be called before the target is created. */
   pin(experiment: Experiment): Promise<Omit<PinnedImages, "chosen">>;
+  /** Returns the cluster before the target is created, or undefined if it is not running. */
+  findConnection(): Promise<TargetConnection | undefined>;
   /** The facts that results record. They are known once the target has been created. */
   facts(): Partial<ReadyCluster>;
 }
@@ -91,6 +93,10 @@ export async function chooseCluster(scope: ProviderScope): Promise<ChosenCluster
     traits,
     pin,
     createTarget,
+    async findConnection() {
+      if (isMocked()) return undefined;
+      return await (given === undefined ? module.find(chosen.settings) : clusterOf({ name, provider: given }));
+    },
     facts: () => ready ?? {},
   };
 }

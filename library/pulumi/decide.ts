@@ -17,7 +17,7 @@ import {
 import { scopeBelow } from "../../stacks/component/network-state.ts";
 import type { GateIdentity, Judgement, StoredVerdict } from "./stored-verdict.ts";
 import { findStoredVerdict, isConclusive, untested } from "./stored-verdict.ts";
-import { verdictText } from "./verdict.ts";
+import { showVerdict, verdictText } from "./verdict.ts";
 
 /** The test of the current content. */
 export interface PlannedTest {
@@ -110,7 +110,7 @@ async function reachOutcome(gate: pulumi.Resource, urn: string, state: StateReso
   const executed = await inStep({ urn, name, state }, isOpen ? undefined : attempt);
   const skipped = notTested("this update skips the run. Run `pulumi up` without --target and --exclude");
   const outcome = executed ?? { ...(reused === undefined ? skipped : judged(reused)), isSkipped: true };
-  if (outcome.error === undefined && !isMocked()) await show(outcome.current, gate);
+  if (outcome.error === undefined && !isMocked()) await showVerdict(outcome.current, gate);
   return outcome;
 }
 
@@ -147,9 +147,4 @@ async function inStep({ urn, name, state }: Step, work?: () => Promise<Outcome>)
   const stash = new pulumi.Stash(stepName, { input }, { parent: parentByUrn(urn), ...(hooks && { hooks }) });
   if (hook === undefined) return await work?.();
   return await Promise.race([executed.promise, knownValue(stash.urn).then(() => undefined)]);
-}
-
-async function show(judgement: Judgement | undefined, gate: pulumi.Resource): Promise<void> {
-  if (judgement === undefined) await pulumi.log.info("the update starts a new run; a preview sends no load", gate);
-  else await (judgement.verdict === "pass" ? pulumi.log.info : pulumi.log.warn)(verdictText(judgement), gate);
 }

@@ -32,6 +32,8 @@ export interface NetworkInputs {
   readonly rootSecret?: pulumi.Input<string>;
   /** Each new value, such as a date, replaces the network with a new one and deletes its data. */
   readonly discardData?: string | undefined;
+  /** If the stack has no such network but the cluster has, the update takes it over with its data. No other stack may still manage it. @default false */
+  readonly adopt?: boolean | undefined;
 }
 
 export const networkArguments = {
@@ -44,6 +46,7 @@ export const networkArguments = {
   set: true,
   rootSecret: true,
   discardData: true,
+  adopt: true,
 } as const;
 
 export type Fields = Readonly<Record<string, unknown>>;

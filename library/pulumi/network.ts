@@ -7,9 +7,10 @@ import { fileInputError, formatProblem } from "../../schema/errors.ts";
 import type { Experiment } from "../../schema/experiment.ts";
 import type { ComponentSteps } from "../../stacks/component/async-component.ts";
 import { throwForPulumi } from "../../stacks/component/async-component.ts";
-import type { DeclaredNetwork, RunSupport } from "../../stacks/component/declare-network.ts";
+import type { DeclaredNetwork } from "../../stacks/component/declare-network.ts";
 import { declareNetwork } from "../../stacks/component/declare-network.ts";
 import { InputResolver } from "../../stacks/component/inputs.ts";
+import type { RunSupport } from "../../stacks/component/network-origin.ts";
 import { NetworkResource } from "../../stacks/component/network-resource.ts";
 import { requireKnownArguments } from "./arguments.ts";
 import type { ChosenCluster } from "./cluster.ts";
@@ -106,6 +107,7 @@ async function declare(
     rootSecret: args.rootSecret === undefined ? undefined : pulumi.secret(args.rootSecret),
     dependsOn: opts.dependsOn,
     inputs,
+    ...(args.adopt === true && { findRetained: () => findRetained(cluster, experiment.name) }),
     forRuns: { discardToken: args.discardData, needsNewNetwork, keepsScale: runs.some((run) => run.removesMembers) },
   });
   const checkRun: PreparedNetwork["checkRun"] = async (resource, ofRun) => {
@@ -115,6 +117,12 @@ async function declare(
     await checks.onCluster({ plan, isDeployed: true, members: () => [] }, network.target);
   };
   return { ...network, ...content, facts: cluster.facts, checkRun, inOrder: pLimit(1) };
+}
+
+async function findRetained(cluster: ChosenCluster, name: string) {
+  const connection = await cluster.findConnection();
+  const { findRetainedNetwork } = await import("../../engine/network/cluster/retained-network.ts"); // It loads slowly.
+  return connection && (await findRetainedNetwork(connection, name));
 }
 
 /** Adds the faults and actions of all runs to an experiment, so that its deployment supports them. */

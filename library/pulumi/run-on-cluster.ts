@@ -14,7 +14,7 @@ import { describedRuns } from "../../engine/run/journal/description.ts";
 import { openJournal } from "../../engine/run/journal/journal.ts";
 import type { ChosenTarget } from "../../engine/run/prepare/target.ts";
 import { newRunId, placeOf } from "../../engine/run/request.ts";
-import { referencesOf, testedImagesOf } from "../../engine/run/tested/tested-images.ts";
+import { testedImagesOf } from "../../engine/run/tested/tested-images.ts";
 import { requireDeclaredContent } from "../../engine/run/tested/verify.ts";
 import { knownValue } from "../../pulumi-internals/outputs.ts";
 import { RunFailure } from "../../schema/errors.ts";
@@ -61,7 +61,7 @@ export async function verifyAndRun(inputs: VerifiedRun): Promise<Judgement> {
   return {
     ...verdict,
     conclusion: data === "new" ? conclusion : `${conclusion} The network had data from before this run.`,
-    images: referencesOf(images),
+    images,
     hasSecrets: network.inputs.secretImages.length > 0,
   };
 }
@@ -76,7 +76,8 @@ async function originOfData({ network, tested }: VerifiedRun, place: RunPlace): 
     usesHostFolders
       ? "`fresh` cannot empty volumes that are folders on the nodes. Use volumes of a StorageClass."
       : "the run needs a new network, but this update has not created one. Run `pulumi up` without --target and --exclude. " +
-          "If only a transformation has changed, or the Run is declared in `apply` or in another language, also change the Network's `discardData`.",
+          "If only a transformation has changed, or the Run is declared in `apply` or in another language, also change the Network's `discardData`. " +
+          "A network with `retainOnDelete` cannot be replaced.",
   );
 }
 

@@ -84,14 +84,13 @@ export async function declareVerdict({
 export const reusedRunId = (): RunFailure =>
   new RunFailure("this run ID was already used for another deployment, experiment or build. Choose a new one.");
 
-export const verdictText = ({
-  verdict,
-  conclusion,
-  report,
-}: Pick<StoredVerdict, "verdict" | "conclusion" | "report">) =>
+type ShownVerdict = Pick<StoredVerdict, "verdict" | "conclusion" | "report">;
+
+export const verdictText = ({ verdict, conclusion, report }: ShownVerdict) =>
   `${withVerdict(verdict, conclusion)}${report === "" ? "" : ` See ${report}`}`;
 
-async function showVerdict(result: StoredVerdict | undefined, resource: pulumi.Resource): Promise<void> {
+/** @param result Undefined in a preview of an update that is going to start a run */
+export async function showVerdict(result: ShownVerdict | undefined, resource: pulumi.Resource): Promise<void> {
   if (result === undefined) await pulumi.log.info("the update starts a new run; a preview sends no load", resource);
   else await (result.verdict === "pass" ? pulumi.log.info : pulumi.log.warn)(verdictText(result), resource);
 }

@@ -8,46 +8,32 @@ import type { SimulationArgs } from "../../components/simulation.ts";
 import { declareSimulation } from "../../components/simulation.ts";
 import { bundleProjectCode } from "../../components/systems.ts";
 import { knownValue, unknownOutput } from "../../pulumi-internals/outputs.ts";
-import type { StateResources } from "../../pulumi-internals/stack-state.ts";
-import { resourcesInState } from "../../pulumi-internals/stack-state.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
 import type { Endpoint } from "../../schema/run/spec.ts";
 import type { TransferOptions } from "../restore/transfer-progress.ts";
 import { dataGuards } from "./data-guards.ts";
 import { volumeFiller } from "./initial-data.ts";
 import { InputResolver, inputSecretPath } from "./inputs.ts";
-import { childNamesOf, membersInState, stateOfNetwork } from "./network-state.ts";
+import type { OriginRequest } from "./network-origin.ts";
+import { findOrigin } from "./network-origin.ts";
 import { clusterOf, withMutableConfigMaps } from "./provider-access.ts";
-import { planRenewal } from "./renewal.ts";
-import { rootSecretKeeper, storedRootSecret } from "./root-secret.ts";
+import { rootSecretKeeper } from "./root-secret.ts";
 import { planFromState, planOnVolumes } from "./stored-data.ts";
 import { ObjectTracker } from "./tracked-objects.ts";
 import { withholdHosts } from "./withheld-hosts.ts";
 
-export interface NetworkRequest extends Omit<SimulationArgs, "experiment" | "target" | "rootSecret"> {
+export interface NetworkRequest extends Omit<SimulationArgs, "experiment" | "target" | "rootSecret">, OriginRequest {
   readonly loaded: Pick<LoadedExperiment, "experiment" | "assumed">;
   readonly traits: TargetTraits;
   /** Absent only in the program of the command, which has already run the checks. */
   readonly checks?: NetworkChecks;
   /** It is called once the plan has passed its checks. */
   createTarget(plan: DeploymentPlan, isDeployed: boolean): Promise<ClusterTarget>;
-  /** By default, a random one is generated once and kept in a Secret. */
-  readonly rootSecret?: pulumi.Output<string> | undefined;
   readonly inputs?: InputResolver;
   /** The component's `dependsOn`, which may create the Secrets that the experiment names. */
   readonly dependsOn?: pulumi.ResourceOptions["dependsOn"];
   /** Reports and interrupts the filling of volumes. By default, Pulumi prints the progress. */
   readonly transfer?: TransferOptions | undefined;
-  /** Present if runs are going to verify the network, and may request a new one. */
-  readonly forRuns?: RunSupport;
-}
-
-export interface RunSupport {
-  readonly discardToken: string | undefined;
-  /** Returns true if a run must start on a new network. The root secret is undefined if a preview does not know it. */
-  needsNewNetwork(rootSecret: string | undefined, stackState: StateResources): Promise<boolean>;
-  /** True if a run removes the members, which a later update must not start again. */
-  readonly keepsScale: boolean;
 }
 
 /** The state of a network whose deployment is about to be checked. */
@@ -68,29 +54,17 @@ export type DeclaredNetwork = Awaited<ReturnType<typeof declareNetwork>>;
 
 /** @throws InputError or EnvironmentError if the experiment cannot be deployed. In that case nothing is changed. */
 export async function declareNetwork(parent: pulumi.Resource, component: string, request: NetworkRequest) {
-  const { loaded, traits, inputs = new InputResolver() } = request;
-  const stackState = await resourcesInState();
-  const state = stateOfNetwork(stackState, component, namespaceOf(loaded.experiment.name));
-  const { name, prefix } = childNamesOf(component, state, stackState);
-  const isDeployed = state.length > 0;
+  const { loaded, traits, forRuns, inputs = new InputResolver() } = request;
+  const origin = await findOrigin(component, namespaceOf(loaded.experiment.name), request);
+  const { name, state, deployed, isRenewed, keepsData, members } = origin;
+  const isDeployed = deployed.length > 0;
   const isPreview = pulumi.runtime.isDryRun();
   // A preview that lacks values cannot decide whether they have changed, so it leaves the checks to the update.
   const checks = inputs.hasUnknowns && isDeployed ? undefined : request.checks;
-  const { forRuns } = request;
-  const { isRenewed, transformations: ofRenewal } = await planRenewal(
-    state,
-    forRuns && {
-      token: forRuns.discardToken,
-      isNeeded: async () =>
-        await forRuns.needsNewNetwork(await knownValue(request.rootSecret ?? storedRootSecret(state)), stackState),
-    },
-  );
-  const keepsData = isDeployed && !isRenewed;
-  const fromState = planFromState(loaded, traits, keepsData ? state : []);
+  const fromState = planFromState(loaded, traits, keepsData ? deployed : []);
   const recorded = inputs.hasUnknowns ? { ...fromState, changes: [] } : fromState;
-  const members = () => membersInState(state, stackState);
   await checks?.ofPlan({ plan: recorded, isDeployed, members });
-  const rootSecret = request.rootSecret ?? rootSecretKeeper(state);
+  const rootSecret = request.rootSecret ?? rootSecretKeeper(deployed);
   // An inline program runs again in the same process, and the files may have changed since its last update.
   const projectCode = await bundleProjectCode(recorded.experiment, { rereads: request.checks !== undefined });
   const target = await request.createTarget(recorded, isDeployed);
@@ -109,9 +83,8 @@ export async function declareNetwork(parent: pulumi.Resource, component: string,
   const fillVolumes = request.fillVolumes ?? volumeFiller(plan, connect, request.transfer);
 
   const children: pulumi.ResourceTransformationArgs[] = [];
-  const guardsData =
-    request.checks === undefined ? [] : await dataGuards({ parent, state, stackState, connect, isRenewed });
-  const tracker = forRuns && (await ObjectTracker.create(parent, state, connect));
+  const guardsData = request.checks === undefined ? [] : await dataGuards({ ...origin, parent, connect });
+  const tracker = forRuns && (await ObjectTracker.create(parent, deployed, connect));
   const ofConfigMaps = await withMutableConfigMaps(name, target.provider, parent);
   const declared = declareSimulation(parent, name, {
     deployed: { ...plan.deployed, keepsSizes: isPreview },
@@ -121,7 +94,7 @@ export async function declareNetwork(parent: pulumi.Resource, component: string,
     target,
     fillVolumes,
     rootSecret,
-    prefix,
+    prefix: origin.prefix,
     secretData: (path) => (path === inputSecretPath ? inputs.secretData : awaitsSecrets ? unknownOutput() : undefined),
     transformations: [
       ...ofConfigMaps,
@@ -130,9 +103,10 @@ export async function declareNetwork(parent: pulumi.Resource, component: string,
       (child) => void children.push(child),
       inputs.transformation,
       // The tracker comes after the renewal, so that an object of an earlier generation counts as not updated.
-      ...ofRenewal,
+      ...origin.ofRenewal,
       ...(tracker === undefined ? [] : [tracker.transformation]),
       ...(forRuns?.keepsScale && keepsData ? [ignoreScale] : []),
+      origin.ofAdoption,
     ],
   });
   tracker?.useRootSecret(declared.rootSecret);

@@ -10,6 +10,7 @@ import { inputsField } from "../../pulumi-internals/state-fields.ts";
 import { canonicalJson, fingerprintOf } from "../../schema/files/canonical-json.ts";
 import { rootSecretName } from "./network-state.ts";
 import { markStalePods } from "./stale-pods.ts";
+import { withAnnotation } from "./with-annotation.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -33,7 +34,7 @@ export class ObjectTracker {
   readonly #changed = new Map<string, { readonly inputs: Fields; readonly outputs: Fields; readonly isNew: boolean }>();
   #hook: pulumi.ResourceHook | undefined;
 
-  /** @param state The network's resources at the start of the update */
+  /** @param state The network's resources at the start of the update, starting with its Namespace */
   private constructor(state: StateResources) {
     this.#state = state;
   }
@@ -80,8 +81,7 @@ export class ObjectTracker {
     this.#declared.push(declared);
     // A promise, unlike an output, adds no dependencies that could make Pulumi replace the object.
     const annotation = declared.then((object) => object?.hash ?? unknownOutput<string>());
-    const annotations = withEntry(props.metadata?.annotations, annotation);
-    return { props: { ...props, metadata: { ...props.metadata, annotations } }, opts: observed };
+    return { props: withAnnotation(props, declaredAnnotation, annotation), opts: observed };
   };
 
   async #describe(type: string, props: pulumi.Inputs): Promise<DeclaredObject | undefined> {
@@ -109,11 +109,16 @@ export class ObjectTracker {
     });
   }
 
-  /** Returns true if this update has created the namespace, which therefore holds no earlier data. */
+  /**
+   * Returns true if this update has created the namespace, which therefore holds no earlier data. Pulumi also reports a
+   * creation if it finds the former object, which `retainOnDelete` has kept.
+   */
   hasCreated(namespace: string): boolean {
-    return [...this.#changed.values()].some(
-      ({ inputs, isNew }) => isNew && inputs.kind === "Namespace" && Object(inputs.metadata).name === namespace,
-    );
+    const formerUid = Object(this.#state[0]?.outputs).metadata?.uid;
+    return [...this.#changed.values()].some(({ inputs, outputs, isNew }) => {
+      const { name, uid } = Object(outputs.metadata);
+      return isNew && inputs.kind === "Namespace" && name === namespace && uid !== formerUid;
+    });
   }
 }
 
@@ -122,11 +127,4 @@ function isReverted(before: Fields, after: Fields): boolean {
   const hashOf = ({ metadata }: Fields): unknown => Object(metadata).annotations?.[declaredAnnotation];
   const dataOf = ({ data, binaryData }: Fields) => canonicalJson({ data, binaryData });
   return hashOf(before) !== undefined && hashOf(before) === hashOf(after) && dataOf(before) !== dataOf(after);
-}
-
-function withEntry(annotations: pulumi.Input<Fields> | undefined, hash: pulumi.Input<unknown>): pulumi.Input<Fields> {
-  const add = (given: Fields | undefined) => ({ ...given, [declaredAnnotation]: hash });
-  return pulumi.Output.isInstance<Fields>(annotations)
-    ? annotations.apply(add)
-    : add(annotations as Fields | undefined);
 }

@@ -6,6 +6,7 @@ import { memberFaultKinds } from "../../schema/faults/faults.ts";
 import { linkFaultKinds } from "../../schema/faults/link-faults.ts";
 import { parseExperiment } from "../../schema/load.ts";
 import { zoneLabel } from "../../schema/placement/zones.ts";
+import { expectNewRunForNewCandidate, expectNoReleaseOfSkippedSteps, openGatedStore } from "../support/gated-store.ts";
 import { expectExecAndOpen } from "../support/member-access.ts";
 import { linkedProject, openPulumiStack } from "../support/pulumi-project.ts";
 import { parseRun } from "../support/run-experiment.ts";
@@ -118,6 +119,16 @@ describeWithDocker("kind", () => {
 
   test("the Pulumi template passes with plain `pulumi up`", async () => {
     await expectTemplatePasses(fixture, "kind", { cluster, nodes: "3" });
+  });
+
+  test.for([
+    ["releases nothing if a flag skips the members or the run", expectNoReleaseOfSkippedSteps],
+    ["tests a rebuilt upgrade candidate", expectNewRunForNewCandidate],
+  ] as const)("a Run as the gate %s", async ([, expectGate]) => {
+    const store = await openGatedStore("kind", fixture.env, fixture.engine.enter);
+    for (const [name, value] of Object.entries({ cluster, nodes: "3" }))
+      await store.pulumi("config", "set", "--path", `orrery:options.${name}`, value);
+    await expectGate(store);
   });
 
   test("evm-stack.yaml passes with plain `pulumi up`, and the URL in its outputs leads to the web app", async () => {

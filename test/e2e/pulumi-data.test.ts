@@ -6,7 +6,7 @@ import { AppsV1Api } from "@kubernetes/client-node";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { namespaceOf } from "../../components/names.ts";
 import { deploy } from "../../library/index.ts";
-import { coreApi } from "../../targets/kube-client.ts";
+import { coreApi, ifFound } from "../../targets/kube-client.ts";
 import { eventually } from "../support/chains/quorum-nodes.ts";
 import { cluster } from "../support/cluster.ts";
 import { describeExtended } from "../support/extended.ts";
@@ -81,6 +81,36 @@ describe.skipIf(!cluster.available)("a network in a Pulumi program", () => {
       await eventually("the namespace is deleted", remaining, ({ items }) => items.length === 0);
       await up("--refresh");
       expect((await statefulSet("moved")).status?.readyReplicas).toBe(1);
+    });
+
+    test("is adopted with its data and keys after a deletion with retainOnDelete, but only on request", async () => {
+      const program = `
+        const setup = { command: ["sh", "-c", "date > /setup/shared/genesis"] };
+        const set = { "network.volume.storage": env.STORAGE ?? "64Mi", "network.setup": setup };
+        const args = { file: "chain.yaml", set, env: { EDIT: env.EDIT ?? "0" }, adopt: !!env.ADOPT };
+        const network = new orrery.Network("retained", args, { retainOnDelete: !env.ADOPT });
+        export const conclusion = env.ADOPT && new orrery.Run("smoke", { network }).conclusion;`;
+      const core = coreApi(cluster.config());
+      onTestFinished(async () => void (await ifFound(core.deleteNamespace({ name: "orrery-retained" }))));
+      const { env, up, pulumi, attempt, outputs, expectData } = await deployWithData("retained", program);
+      const rootSecret = async () =>
+        (await core.readNamespacedSecret({ namespace: "orrery-retained", name: "root-secret" })).data;
+      const before = await rootSecret();
+      await pulumi("destroy", "--yes", "--skip-preview");
+      expect(await attempt("up", "--yes", "--skip-preview")).toMatchObject(refusal(/did not create.*adopt: true/s));
+      Object.assign(env, { ADOPT: "yes", STORAGE: "32Mi" });
+      expect(await attempt("preview")).toMatchObject(refusal(/cannot shrink to 32Mi/));
+
+      Object.assign(env, { STORAGE: "64Mi", EDIT: "1" });
+      await pulumi("preview");
+      await up();
+      expect((await outputs()).conclusion).toContain("data from before this run");
+      await pulumi("preview", "--expect-no-changes");
+      env.EDIT = "2";
+      await up();
+      expect(await inMember("retained", "sh", "-c", "echo $EDIT")).toContain("2");
+      expect(await rootSecret()).toEqual(before);
+      await expectData();
     });
 
     test("keeps its data when a Network replaces a Simulation, unless it lacks the root secret", async () => {

@@ -40,6 +40,6 @@ export async function requireNoOtherNetwork({ connection, plan, ownsNamespace }:
   throw fileInputError(
     "name",
     `the namespace ${namespace} holds a network that this stack did not create.`,
-    "Give this network another `name`. If the other one is abandoned, `orrery gc` lists it.",
+    "Give this network another `name`. If the other one is abandoned, `orrery gc` lists it, and a Network in a Pulumi program can take it over with `adopt: true`.",
   );
 }

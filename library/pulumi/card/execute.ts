@@ -7,7 +7,7 @@ import { stackName } from "../../../engine/network/pulumi/find-stack.ts";
 import { storedSettings } from "../../../engine/network/pulumi/stack-file.ts";
 import { chooseTarget } from "../../../engine/run/prepare/target.ts";
 import { describeTested } from "../../../engine/run/tested/record.ts";
-import { referencesOf, testedImagesOf } from "../../../engine/run/tested/tested-images.ts";
+import { testedImagesOf } from "../../../engine/run/tested/tested-images.ts";
 import type { Session } from "../../../engine/session.ts";
 import { programDigests } from "../../../engine/studies/program-digests.ts";
 import { runOrResumeStudy } from "../../../engine/studies/run-or-resume.ts";
@@ -42,7 +42,7 @@ export async function executeCard(request: CardRequest, session: Session, run = 
     ...judgeCard(record, selection),
     metrics: "{}",
     report: page,
-    images: referencesOf(images),
+    images,
     hasSecrets: false,
   };
 }

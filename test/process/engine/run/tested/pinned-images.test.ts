@@ -207,8 +207,8 @@ test("the tested images have a key for each place", async () => {
   await writeFile(built.archive, "");
   const running = [{ name: "web", image: built.reference, digest: digestOf("web") }];
   expect(await testedImagesOf(experiment, chosen, running)).toEqual({
-    network: { reference: `${store}:main@${digestOf("good")}`, digest: digestOf("good") },
-    "network.groups.web": { reference: built.reference, digest: digestOf("web") },
-    "actions.0.upgrade": { reference: `${store}:next@${digestOf("next")}`, digest: digestOf("next") },
+    network: `${store}:main@${digestOf("good")}`,
+    "network.groups.web": built.reference,
+    "actions.0.upgrade": `${store}:next@${digestOf("next")}`,
   });
 });
