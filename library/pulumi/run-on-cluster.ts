@@ -2,6 +2,7 @@
 
 import { AppsV1Api, PatchStrategy, setHeaderOptions } from "@kubernetes/client-node";
 import * as pulumi from "@pulumi/pulumi";
+import { labelSelectorOf } from "../../components/kubernetes/labels.ts";
 import { workloadObjects } from "../../components/workload/workload-run.ts";
 import type { RunPlace } from "../../engine/network/cluster/run-objects.ts";
 import { removeRunObjects } from "../../engine/network/cluster/run-objects.ts";
@@ -89,11 +90,14 @@ export async function removeMembers(inputs: ComponentRun): Promise<void> {
   const asMergePatch = setHeaderOptions("Content-Type", PatchStrategy.MergePatch);
   const stop = (name = "") => ({ namespace, name, body: { spec: { replicas: 0 } } });
   try {
-    for (const { metadata } of (await apps.listNamespacedStatefulSet(selected)).items)
-      await apps.patchNamespacedStatefulSet(stop(metadata?.name), asMergePatch);
+    const { items: sets } = await apps.listNamespacedStatefulSet(selected);
+    for (const { metadata } of sets) await apps.patchNamespacedStatefulSet(stop(metadata?.name), asMergePatch);
     for (const { metadata } of (await apps.listNamespacedDeployment(selected)).items)
       await apps.patchNamespacedDeployment(stop(metadata?.name), asMergePatch);
-    await coreApi(config).deleteCollectionNamespacedPersistentVolumeClaim(selected);
+    // A claim that a StatefulSet has created has only the labels of its selector.
+    const ofSets = sets.flatMap(({ spec }) => spec?.selector.matchLabels ?? []).map(labelSelectorOf);
+    for (const labelSelector of [networkSelector, ...ofSets])
+      await coreApi(config).deleteCollectionNamespacedPersistentVolumeClaim({ namespace, labelSelector });
   } catch (error) {
     await pulumi.log.warn(`the members in ${namespace} were not removed: ${apiErrorText(error)}`, inputs.resource);
   }
