@@ -48,7 +48,9 @@ function readComponents() {
   const membersOf = (name: string): Member[] =>
     checker.getPropertiesOfType(checker.getDeclaredTypeOfSymbol(exported(name))).flatMap((symbol) => {
       const [node] = symbol.declarations ?? []; // A member that `Pick` selects has no `valueDeclaration`.
-      const isProperty = node !== undefined && (ts.isPropertySignature(node) || ts.isPropertyDeclaration(node));
+      const isProperty =
+        node !== undefined &&
+        (ts.isPropertySignature(node) || ts.isPropertyDeclaration(node) || ts.isGetAccessor(node));
       if (!isProperty || symbol.name.includes("#") || node.getSourceFile().fileName.includes("node_modules")) return [];
       const written = node.type?.getText() ?? `Output<${valueTypeOf(node)}>`;
       const text = written.replaceAll(/pulumi\.|readonly | \| undefined/g, "").replaceAll(/\s+/g, " ");

@@ -15,15 +15,18 @@ export class Gate extends AsyncComponent<Decision> {
   readonly conclusion = this.ofJudgement(({ conclusion }) => conclusion);
   /** The path of the HTML report on the machine that ran the update. */
   readonly report = this.ofJudgement(({ report }) => report);
-  /** The images that have passed, as references with digests, by their place in the experiment. It has no value without a pass. */
-  readonly testedImages: pulumi.Output<Record<string, string>> = this.#afterPass(({ images, hasSecrets }) =>
-    hasSecrets ? pulumi.secret(images) : images,
-  );
+  readonly #request: GateRequest;
 
   constructor(type: string, name: string, request: GateRequest, opts?: pulumi.ComponentResourceOptions) {
     super(type, name, { declare: (gate) => decide(gate, request) }, opts);
+    this.#request = request;
     const stored = this.output(({ stored }) => (stored?.hasSecrets ? pulumi.secret(stored) : stored));
     this.publish({ verdict: this.verdict, conclusion: this.conclusion, report: this.report, stored });
+  }
+
+  /** The images that have passed, as references with digests, by their place in the experiment. It has no value without a pass. */
+  get testedImages(): pulumi.Output<Record<string, string>> {
+    return this.#afterPass(({ images, hasSecrets }) => (hasSecrets ? pulumi.secret(images) : images));
   }
 
   /** Returns the value once the current content has passed. Otherwise the output has no value, and `apply` is not called. */
@@ -32,6 +35,11 @@ export class Gate extends AsyncComponent<Decision> {
   }
 
   #afterPass<Value>(select: (judgement: Judgement) => pulumi.Input<Value>): pulumi.Output<Value> {
+    // An update that continues after a failure would apply the missing value to the release.
+    if (!this.#request.requirePass)
+      throw new pulumi.RunError(
+        `${this.#request.label}: \`testedImages\` and \`gate\` cannot hold back a release with \`requirePass: false\`. Remove that argument.`,
+      );
     const release = async () => {
       const { current } = await AsyncComponent.finished(this);
       if (current === undefined) return { value: unknownOutput<Value>() };

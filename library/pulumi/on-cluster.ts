@@ -22,6 +22,7 @@ import { judgeRun } from "../../engine/run/judge/judge.ts";
 import type { RunContext } from "../../engine/run/request.ts";
 import { placeOf } from "../../engine/run/request.ts";
 import { programsFingerprint } from "../../engine/run/tested/record.ts";
+import { findReplacedContent } from "../../engine/run/tested/replaced-content.ts";
 import { findOverwritten } from "../../engine/run/tested/verify.ts";
 import type { DriftPolicy } from "../../engine/session.ts";
 import { knownValue } from "../../pulumi-internals/outputs.ts";
@@ -142,18 +143,22 @@ export async function allowedDifferences(
   isAllowed: boolean,
 ): Promise<string[]> {
   const place = placeOf(request);
-  const drift = await findDrift(place.config, await appliedResourcesOf(network, place.namespace));
-  const overwritten = await findOverwritten(place, (await network.tracker?.declared()) ?? []);
-  const differences = [...new Set(describeDrift([...drift, ...overwritten]))].map(
-    textRedactor(network.inputs.secretImages),
-  );
+  const applied = await appliedResourcesOf(network, place.namespace);
+  const declared = (await network.tracker?.declared()) ?? [];
+  const drift = [
+    ...(await findDrift(place.config, applied)),
+    ...(await findOverwritten(place, declared)),
+    ...findReplacedContent(declared, applied),
+  ];
+  const differences = [...new Set(describeDrift(drift))].map(textRedactor(network.inputs.secretImages));
   // The Job of a declared run has ended by now, so its own upgrade is expected.
   const isOwnUpgrade =
     network.children.some(({ type }) => type === workloadRunType) && upgradesMembers(request.loaded.experiment);
   if (!isOwnUpgrade && (await hasUpgradedMembers(request.target.connection, place.namespace)))
     differences.push("an earlier run has upgraded the members, which `pulumi up --refresh` undoes");
   const fix =
-    'In a Run, `drift: "restore"` undoes changes by hand, and `drift: "allow"` states the differences in the verdict.';
+    'In a Run, `drift: "restore"` undoes changes by hand, and `drift: "allow"` states the differences in the verdict. ' +
+    "`ignoreChanges` and transformations must not replace the members' files, commands or variables.";
   requireAllowedDrift(request.loaded.experiment.name, differences, isAllowed ? "allow" : undefined, fix);
   return differences;
 }

@@ -37,7 +37,9 @@ async function construct(name: string, type: string, inputs: pulumi.Inputs, opti
   const [failure] = programState().failures.keys();
   if (failure !== undefined) throw failure;
   if (component instanceof Network) networks.set(await knownValue(component.urn), component);
-  const outputs = Object.keys(resources[type].properties).map((key) => [key, exported(Reflect.get(component, key))]);
+  const outputs = Object.keys(resources[type].properties)
+    .filter((key) => key !== "testedImages" || inputs.requirePass !== false)
+    .map((key) => [key, exported(Reflect.get(component, key))]);
   return { urn: component.urn, state: Object.fromEntries(outputs) };
 }
 

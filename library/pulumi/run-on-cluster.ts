@@ -50,7 +50,7 @@ export async function verifyAndRun(inputs: VerifiedRun): Promise<Judgement> {
         await restoreObjects(place, await findDrift(place.config, applied), request);
         await waitForRollouts(place, request);
       }
-      await requireDeclaredContent(place, (await network.tracker?.declared()) ?? []);
+      await requireDeclaredContent(place, (await network.tracker?.declared()) ?? [], applied);
       const objects = await knownValue(workloadObjects(network.workloadOf(loaded.experiment, run)));
       return { objects: objects ?? [], followsSuccess: false };
     },
@@ -95,7 +95,9 @@ export async function removeMembers(inputs: ComponentRun): Promise<void> {
     for (const { metadata } of (await apps.listNamespacedDeployment(selected)).items)
       await apps.patchNamespacedDeployment(stop(metadata?.name), asMergePatch);
     // A claim that a StatefulSet has created has only the labels of its selector.
-    const ofSets = sets.flatMap(({ spec }) => spec?.selector.matchLabels ?? []).map(labelSelectorOf);
+    const ofSets = sets.flatMap(({ spec }) =>
+      spec?.selector.matchLabels === undefined ? [] : [labelSelectorOf(spec.selector.matchLabels)],
+    );
     for (const labelSelector of [networkSelector, ...ofSets])
       await coreApi(config).deleteCollectionNamespacedPersistentVolumeClaim({ namespace, labelSelector });
   } catch (error) {

@@ -55,6 +55,18 @@ test.for(Object.entries(sequencesWithEdits))(
   },
 );
 
+test("nothing is released that `ignoreChanges` has kept from the members", async () => {
+  const steps: Step[] = [
+    {},
+    { set: { build: "bad" }, ignore: "image" },
+    { set: { build: "good", file: "bad" }, ignore: "files" },
+    { set: { file: "good-2" } },
+  ];
+  const { violations, details, passes } = await runModel(JSON.stringify(steps));
+  expect(violations, details).toEqual({});
+  expect(passes).toBe(2);
+});
+
 describeExtended("without the holes", () => {
   test("the same steps break no rule", async () => {
     const { violations, details } = await runModel("holes", "closed");

@@ -1,6 +1,7 @@
 /** Names the images that a run has tested, for a release to use. */
 
 import { parseReference } from "../../../images/reference.ts";
+import { versionsOf } from "../../../schema/actions/upgrades.ts";
 import type { Experiment } from "../../../schema/experiment.ts";
 import type { Environment } from "../../../schema/results/environment.ts";
 import { findImages } from "../../../targets/images.ts";
@@ -21,7 +22,11 @@ export async function testedImagesOf(
   { name, module, settings }: ChosenTarget,
   running: Environment["images"],
 ): Promise<Record<string, string>> {
-  const uses = imageUsesOf(experiment, (await targetTraits(name, settings.options)).pullsImages);
+  const { pullsImages } = await targetTraits(name, settings.options);
+  // An upgrade can replace the first version before any load, so `network` stands for the last one.
+  const last = { ...experiment, network: versionsOf(experiment).at(-1), actions: [] } as Experiment;
+  const ofUpgrades = [...imageUsesOf(experiment, pullsImages)].filter(([place]) => place.startsWith("actions."));
+  const uses = new Map([...imageUsesOf(last, pullsImages), ...ofUpgrades]);
   const names = [...uses.values()].flatMap((use) => ("name" in use ? use.name : []));
   const { images } = await findImages(module, settings, names);
   const describe = (reference: string): string => {

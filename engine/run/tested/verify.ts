@@ -10,12 +10,18 @@ import { mapLimited } from "../../../workloads/core/map-limited.ts";
 import type { RunPlace } from "../../network/cluster/run-objects.ts";
 import type { DriftedObject } from "../../network/drift/find-drift.ts";
 import { findDrift } from "../../network/drift/find-drift.ts";
+import type { AppliedResource } from "../../network/drift/live-objects.ts";
 import { objectText, readLiveObject } from "../../network/drift/live-objects.ts";
+import { findReplacedContent } from "./replaced-content.ts";
 
 const concurrentReads = 16;
 
 /** @throws RunFailure unless every object has its declared inputs, and every pod has its current template */
-export async function requireDeclaredContent(place: RunPlace, objects: readonly DeclaredObject[]): Promise<void> {
+export async function requireDeclaredContent(
+  place: RunPlace,
+  objects: readonly DeclaredObject[],
+  applied: readonly AppliedResource[],
+): Promise<void> {
   const { items: pods } = await coreApi(place.config).listNamespacedPod({
     namespace: place.namespace,
     labelSelector: networkSelector,
@@ -23,12 +29,11 @@ export async function requireDeclaredContent(place: RunPlace, objects: readonly 
   const ofObjects = await mapLimited(objects, (object) => differencesOf(place, object, pods), concurrentReads);
   // `drift: "allow"` must not let another image take the place of the declared one.
   const workloads = objects.filter(({ type }) => /:(StatefulSet|Deployment)$/.test(type));
-  const otherImages = (await findOverwritten(place, workloads)).flatMap(({ resource, fields = [] }) =>
-    fields
-      .filter(({ path }) => path.endsWith(".image"))
-      .map(({ path }) => `${objectText(resource)}: ${path} was changed by hand`),
-  );
-  const differences = [...ofObjects.flat(), ...otherImages, ...pods.flatMap(editedImage)];
+  const edited = imagesIn(await findOverwritten(place, workloads), "was changed by hand");
+  const replaced = imagesIn(findReplacedContent(workloads, applied), "is ignored or replaced by a resource option");
+  // An object that was not updated also has its former image.
+  const causes = [[...ofObjects.flat(), ...edited, ...pods.flatMap(editedImage)], replaced];
+  const differences = causes.find((found) => found.length > 0) ?? [];
   if (differences.length === 0) return;
   throw new RunFailure(
     [
@@ -38,6 +43,11 @@ export async function requireDeclaredContent(place: RunPlace, objects: readonly 
     ].join("\n    "),
   );
 }
+
+const imagesIn = (drift: readonly DriftedObject[], cause: string): string[] =>
+  drift.flatMap(({ resource, fields = [] }) =>
+    fields.filter(({ path }) => path.endsWith(".image")).map(({ path }) => `${objectText(resource)}: ${path} ${cause}`),
+  );
 
 /**
  * Returns the declared fields to which someone else has given another value. A refresh copies such a value into the state, so

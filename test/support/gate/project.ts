@@ -7,6 +7,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { Network } from "../../../library/pulumi/network.ts";
 import { Run } from "../../../library/pulumi/run.ts";
 import type { Settings, Step } from "./steps.ts";
+import { ignoredFields } from "./steps.ts";
 import { addresses, cluster, folder, networkName } from "./world.ts";
 
 export const releaseKinds = ["resource", "child", "gate", "apply"] as const;
@@ -71,14 +72,18 @@ export function checkOut(settings: Settings): string {
 }
 
 /** Declares a network, a run, and one release of `content` for each way of depending on the run. */
-export function program(settings: Settings, content: string, { mistake }: Step) {
+export function program(settings: Settings, content: string, { mistake, ignore }: Step) {
   const { drift, fresh, discardData, removeAfterPass, trigger } = settings;
   const misspelled: object = { trigers: [] };
-  const network = new Network(networkName, {
-    file: "store.yaml",
-    discardData,
-    ...(mistake === "network" && misspelled),
-  });
+  const ignoreChanges: pulumi.ResourceTransformation = ({ props, opts }) =>
+    ignore !== undefined && props.kind === ignoredFields[ignore].kind
+      ? { props, opts: pulumi.mergeOptions(opts, { ignoreChanges: [ignoredFields[ignore].path] }) }
+      : undefined;
+  const network = new Network(
+    networkName,
+    { file: "store.yaml", discardData, ...(mistake === "network" && misspelled) },
+    { transformations: [ignoreChanges] },
+  );
   const run = new Run("smoke", {
     network,
     triggers: [trigger],

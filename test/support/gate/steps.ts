@@ -44,6 +44,12 @@ export const selections = {
   "replace run": ["--replace", "**orrery:index:Run**"],
 } as const;
 
+export const ignoredFields = {
+  image: { kind: "StatefulSet", path: "spec.template.spec.containers[0].image" },
+  template: { kind: "StatefulSet", path: "spec.template" },
+  files: { kind: "ConfigMap", path: "data" },
+} as const;
+
 export const changesByHand = ["variable", "file", "image", "delete members", "delete namespace"] as const;
 
 export interface Step {
@@ -58,6 +64,8 @@ export interface Step {
   readonly skipCheckpoints?: true;
   /** The kind of the network's objects that the cluster refuses. With `rollout`, it accepts them and keeps the old pods. */
   readonly refuse?: "StatefulSet" | "ConfigMap" | "rollout";
+  /** The field of the network's objects for which a transformation sets `ignoreChanges`. */
+  readonly ignore?: keyof typeof ignoredFields;
   /** The component that gets a misspelled argument in this step. */
   readonly mistake?: "network" | "run";
   /** The outcome of a run in this step, whatever it tests. */
@@ -90,6 +98,7 @@ export function randomSteps(seed: number, count: number): Step[] {
       ...sometimes(0.3, { continueOnError: true }),
       ...sometimes(0.2, { skipCheckpoints: true }),
       ...sometimes(0.14, { refuse: pick(["StatefulSet", "ConfigMap", "rollout"] as const) }),
+      ...sometimes(0.08, { ignore: pick(["image", "template", "files"] as const) }),
       ...sometimes(0.05, { mistake: pick(["network", "run"] as const) }),
       ...sometimes(0.12, { load: pick(["fail", "invalid", "error"] as const) }),
       ...sometimes(0.12, { interrupt: { signal, at: pick(["load", "load", 1, 2, 3, 5] as const) } }),

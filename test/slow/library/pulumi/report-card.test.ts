@@ -66,6 +66,12 @@ test.each<[string, () => object, RegExp]>([
   expect(error).not.toContain("hunter2");
 });
 
+test("a release cannot use a gate that lets the update continue after a failure", async () => {
+  const card = () => new ReportCard("card", { file, requirePass: false });
+  for (const use of [() => card().testedImages, () => card().gate("1.0")])
+    await expect(render(() => void use())).rejects.toThrow(/cannot hold back a release with `requirePass: false`/);
+});
+
 test("the networks of a card do not have the name of a Network with the same arguments", async () => {
   expect((await plan({ file, name: "testnet" })).network).toMatch(/^testnet-card-[0-9a-f]{6}$/);
   expect((await plan({ file, name: "x".repeat(40) })).network).toHaveLength(40);

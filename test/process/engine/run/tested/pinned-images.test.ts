@@ -207,7 +207,7 @@ test("the tested images have a key for each place", async () => {
   await writeFile(built.archive, "");
   const running = [{ name: "web", image: built.reference, digest: digestOf("web") }];
   expect(await testedImagesOf(experiment, chosen, running)).toEqual({
-    network: `${store}:main@${digestOf("good")}`,
+    network: `${store}:next@${digestOf("next")}`,
     "network.groups.web": built.reference,
     "actions.0.upgrade": `${store}:next@${digestOf("next")}`,
   });
