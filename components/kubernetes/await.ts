@@ -16,6 +16,11 @@ export const awaitedRollout = {
   "pulumi.com/waitFor": "jsonpath={$[?@.readyReplicas == $.spec.replicas && @.updatedReplicas == $.spec.replicas]}",
 } as const;
 
+/** Like {@link awaitedRollout}, for a StatefulSet that may have been scaled to zero. Its status then has neither field. */
+export const awaitedRolloutOrNoPods = {
+  "pulumi.com/waitFor": awaitedRollout["pulumi.com/waitFor"].replace("]}", " || $.spec.replicas == 0]}"),
+} as const;
+
 /**
  * Resource options that replace a single-pod `Recreate` Deployment on every change. After an in-place update, Pulumi
  * may consider the Deployment ready while the old pod is still running.

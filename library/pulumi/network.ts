@@ -27,6 +27,8 @@ export interface NetworkContent extends Pick<ChosenCluster, "chosen" | "pin"> {
 export interface PreparedNetwork extends DeclaredNetwork, Omit<NetworkContent, "inputs">, Pick<ChosenCluster, "facts"> {
   /** Repeats the checks on the cluster for the experiment of a run, whose drivers need capacity too. */
   checkRun(run: pulumi.Resource, experiment: Experiment): Promise<void>;
+  /** @throws RunFailure if a program has changed since before the deployment, so that a verdict's key could name another build */
+  requireUnchangedPrograms(): Promise<void>;
   /** Makes the runs take turns. */
   readonly inOrder: ReturnType<typeof pLimit>;
 }
@@ -100,6 +102,7 @@ async function declare(
   const content = { chosen: cluster.chosen, pin: cluster.pin, load, inputs, discardToken: args.discardData };
   const needsNewNetwork: RunSupport["needsNewNetwork"] = async (rootSecret, state) =>
     (await Promise.all(runs.map((run) => run.needsNewNetwork(content, rootSecret, state)))).includes(true);
+  const requireUnchangedPrograms = await watchPrograms(experiment, cluster, inputs);
   const network = await declareNetwork(parent, name, {
     ...cluster,
     checks: componentChecks({ resource: parent, targetOf, newNetworkAdvice, hasDrivers: false }),
@@ -116,7 +119,14 @@ async function declare(
     const checks = componentChecks({ resource, targetOf, hasDrivers: true });
     await checks.onCluster({ plan, isDeployed: true, members: () => [] }, network.target);
   };
-  return { ...network, ...content, facts: cluster.facts, checkRun, inOrder: pLimit(1) };
+  return { ...network, ...content, facts: cluster.facts, checkRun, requireUnchangedPrograms, inOrder: pLimit(1) };
+}
+
+async function watchPrograms(experiment: Experiment, { chosen }: ChosenCluster, { hasUnknowns }: InputResolver) {
+  if (pulumi.runtime.isDryRun() || isMocked() || hasUnknowns) return async () => undefined;
+  const { digestsOf, requireSamePrograms } = await import("../../engine/run/tested/program-digests.ts"); // It loads slowly.
+  const before = await digestsOf(experiment, chosen);
+  return async () => requireSamePrograms(before, await digestsOf(experiment, chosen));
 }
 
 async function findRetained(cluster: ChosenCluster, name: string) {

@@ -58,7 +58,8 @@ export async function verifyAndRun(inputs: VerifiedRun): Promise<Judgement> {
   const journal = await openJournal(results, loaded, run, reporter);
   const outcome = await executeOnHost(host, { ...request, journal, drift, verified: { tested, data } });
   const { conclusion, ...verdict } = verdictOf(outcome);
-  const images = await testedImagesOf(loaded.experiment, inputs.chosen, outcome.summary.environment?.images ?? []);
+  const running = outcome.summary.environment?.images ?? [];
+  const images = await testedImagesOf(loaded.experiment, inputs.chosen, running, network.target.images);
   return {
     ...verdict,
     conclusion: data === "new" ? conclusion : `${conclusion} The network had data from before this run.`,

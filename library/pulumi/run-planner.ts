@@ -68,6 +68,7 @@ export class RunPlanner implements AnnouncedRun {
       preview: async () => (declared === undefined ? undefined : await network.checkRun(resource, loaded.experiment)),
       execute: () =>
         network.inOrder(async () => {
+          await network.requireUnchangedPrograms();
           await network.checkRun(resource, loaded.experiment);
           return await (await importRun()).verifyAndRun({ ...run, tested, chosen: network.chosen });
         }),

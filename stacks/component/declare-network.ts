@@ -17,6 +17,7 @@ import { InputResolver, inputSecretPath } from "./inputs.ts";
 import type { OriginRequest } from "./network-origin.ts";
 import { findOrigin } from "./network-origin.ts";
 import { clusterOf, withMutableConfigMaps } from "./provider-access.ts";
+import { allowRemovedMembers } from "./removed-members.ts";
 import { rootSecretKeeper } from "./root-secret.ts";
 import { planFromState, planOnVolumes } from "./stored-data.ts";
 import { ObjectTracker } from "./tracked-objects.ts";
@@ -105,7 +106,7 @@ export async function declareNetwork(parent: pulumi.Resource, component: string,
       // The tracker comes after the renewal, so that an object of an earlier generation counts as not updated.
       ...origin.ofRenewal,
       ...(tracker === undefined ? [] : [tracker.transformation]),
-      ...(forRuns?.keepsScale && keepsData ? [ignoreScale] : []),
+      ...(forRuns?.keepsScale ? [allowRemovedMembers(keepsData)] : []),
       origin.ofAdoption,
     ],
   });
@@ -124,11 +125,6 @@ export async function declareNetwork(parent: pulumi.Resource, component: string,
     tracker,
   };
 }
-
-const ignoreScale: pulumi.ResourceTransformation = ({ type, props, opts }) =>
-  /:(StatefulSet|Deployment)$/.test(type)
-    ? { props, opts: pulumi.mergeOptions(opts, { ignoreChanges: ["spec.replicas"] }) }
-    : undefined;
 
 /** Returns true if a preview creates or replaces one of the resources, or does not know them. */
 async function hasPendingResource(dependsOn: NetworkRequest["dependsOn"] = []): Promise<boolean> {

@@ -89,6 +89,8 @@ describe.skipIf(!cluster.available)("a Run as the gate of a release", () => {
     const runs = await runCount();
     await pulumi("up", "--yes", "--expect-no-changes");
     await up("--refresh");
+    env.TEAM = "storage";
+    await up();
     expect(await runCount()).toBe(runs);
     const apps = cluster.config().makeApiClient(AppsV1Api);
     expect((await apps.readNamespacedStatefulSet({ namespace, name: "member" })).spec?.replicas).toBe(0);

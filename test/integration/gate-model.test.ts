@@ -67,6 +67,13 @@ test("nothing is released that `ignoreChanges` has kept from the members", async
   expect(passes).toBe(2);
 });
 
+test("nothing is released that was built during the update", async () => {
+  const steps: Step[] = [{ rebuildsAt: "load" }, { set: { build: "good-2" }, rebuildsAt: 1 }, {}];
+  const { violations, details, passes } = await runModel(JSON.stringify(steps));
+  expect(violations, details).toEqual({});
+  expect(passes).toBe(2);
+});
+
 describeExtended("without the holes", () => {
   test("the same steps break no rule", async () => {
     const { violations, details } = await runModel("holes", "closed");

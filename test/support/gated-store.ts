@@ -37,12 +37,12 @@ const experiment = {
 const program = `
   import { readFileSync } from "node:fs";
   const build = readFileSync(env.CANDIDATE ?? "build", "utf8");
-  const refuse = ({ type, props, opts }) =>
-    env.REFUSED && type.endsWith(":StatefulSet")
-      ? { props: { ...props, metadata: { ...props.metadata, labels: { ...props.metadata.labels, team: "not a label" } } }, opts }
+  const label = ({ type, props, opts }) =>
+    env.TEAM && type.endsWith(":StatefulSet")
+      ? { props: { ...props, metadata: { ...props.metadata, labels: { ...props.metadata.labels, team: env.TEAM } } }, opts }
       : undefined;
   const variables = { TOKEN: pulumi.secret(env.TOKEN ?? "first-token") };
-  const network = new orrery.Network("gated-store", { file: "store.yaml", image: env.IMAGE, env: variables }, { transformations: [refuse], protect: !!env.PROTECT });
+  const network = new orrery.Network("gated-store", { file: "store.yaml", image: env.IMAGE, env: variables }, { transformations: [label], protect: !!env.PROTECT });
   const run = new orrery.Run(env.RUN_NAME ?? "smoke", { network, ...JSON.parse(env.RUN ?? "{}") }, { aliases: [{ name: "smoke" }] });
   const release = new pulumi.ComponentResource("team:index:Release", "release", {}, { dependsOn: run });
   const deployed = new pulumi.Stash("deployed", { input: build }, { parent: release });
@@ -97,9 +97,9 @@ export async function expectNoReleaseOfSkippedSteps({ env, up, build, runCount, 
   await build("refuses-writes");
   await expectHeldBack("good", /this update skips the run/, "--target", "**::deployed");
   await expectHeldBack("good", /StatefulSet member was not updated/, "--exclude", "**StatefulSet**");
-  env.REFUSED = "yes";
+  env.TEAM = "not a label";
   await expectHeldBack("good", /StatefulSet member was not updated/, "--continue-on-error");
-  env.REFUSED = "";
+  env.TEAM = "";
   expect(await runCount()).toBe(runs);
 }
 

@@ -9,7 +9,7 @@ import { contentTag } from "../../../images/archives.ts";
 import { hashTree } from "../../../images/parts.ts";
 import { imageOverrideOf } from "../../../images/source.ts";
 import { isImageName, upstreamImage } from "../../../images/table.ts";
-import { InputError } from "../../../schema/errors.ts";
+import { InputError, RunFailure } from "../../../schema/errors.ts";
 import type { Experiment } from "../../../schema/experiment.ts";
 import { bundleModule } from "../../../schema/files/bundled-module.ts";
 import { writtenPathOf } from "../../../schema/files/included-files.ts";
@@ -40,6 +40,15 @@ interface Program {
  */
 export async function digestsOf(experiment: Experiment, chosen: ChosenTarget): Promise<ProgramDigests> {
   return Object.fromEntries((await programsOf(experiment, chosen)).map(({ role, digest }) => [role, digest]));
+}
+
+/** @throws RunFailure if a program was edited or rebuilt between two readings, so that neither identifies what ran */
+export function requireSamePrograms(before: ProgramDigests, after: ProgramDigests): void {
+  const changed = Object.keys({ ...before, ...after }).filter((name) => before[name] !== after[name]);
+  if (changed.length === 0) return;
+  throw new RunFailure(
+    `the ${changed.join(" and the ")} changed during the update, so there is no verdict. Run \`pulumi up\` again.`,
+  );
 }
 
 /** Returns the programs behind {@link digestsOf}. */

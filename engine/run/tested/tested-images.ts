@@ -16,11 +16,13 @@ import { imageUsesOf } from "./image-uses.ts";
  *
  * @param experiment The experiment from `pinImages`, whose target must be passed too
  * @param running The images of the pods at the end of the run, from `environment.json`
+ * @param deployed Returns the reference under which a named image was deployed. By default, it is that of its current files.
  */
 export async function testedImagesOf(
   experiment: Experiment,
   { name, module, settings }: ChosenTarget,
   running: Environment["images"],
+  deployed?: (name: string) => string,
 ): Promise<Record<string, string>> {
   const { pullsImages } = await targetTraits(name, settings.options);
   // An upgrade can replace the first version before any load, so `network` stands for the last one.
@@ -28,7 +30,7 @@ export async function testedImagesOf(
   const ofUpgrades = [...imageUsesOf(experiment, pullsImages)].filter(([place]) => place.startsWith("actions."));
   const uses = new Map([...imageUsesOf(last, pullsImages), ...ofUpgrades]);
   const names = [...uses.values()].flatMap((use) => ("name" in use ? use.name : []));
-  const { images } = await findImages(module, settings, names);
+  const images = deployed ?? (await findImages(module, settings, names)).images;
   const describe = (reference: string): string => {
     if (reference.includes("@") || module.takesImages) return reference;
     const digest = running.find(({ image }) => parseReference(image).name === parseReference(reference).name)?.digest;

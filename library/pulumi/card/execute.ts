@@ -1,17 +1,17 @@
 /** Executes a report card with the engine, and verifies that it has tested the content of its key. */
 
-import { isDeepStrictEqual } from "node:util";
 import { acquireNetwork } from "../../../engine/network/lease.ts";
 import { withStackLocks } from "../../../engine/network/locks.ts";
 import { stackName } from "../../../engine/network/pulumi/find-stack.ts";
 import { storedSettings } from "../../../engine/network/pulumi/stack-file.ts";
 import { chooseTarget } from "../../../engine/run/prepare/target.ts";
+import { requireSamePrograms } from "../../../engine/run/tested/program-digests.ts";
 import { describeTested } from "../../../engine/run/tested/record.ts";
 import { testedImagesOf } from "../../../engine/run/tested/tested-images.ts";
 import type { Session } from "../../../engine/session.ts";
 import { programDigests } from "../../../engine/studies/program-digests.ts";
 import { runOrResumeStudy } from "../../../engine/studies/run-or-resume.ts";
-import { messageOf, RunFailure } from "../../../schema/errors.ts";
+import { messageOf } from "../../../schema/errors.ts";
 import { fingerprintOf } from "../../../schema/files/canonical-json.ts";
 import type { Judgement } from "../stored-verdict.ts";
 import type { CardRequest } from "./study.ts";
@@ -25,8 +25,10 @@ export async function executeCard(request: CardRequest, session: Session, run = 
   const chosen = await chooseTarget(options);
   const requireUnchanged = async () => {
     const now = await describeTested(experiment, chosen, {});
-    if (now.experiment !== tested.experiment) throw changedError(["experiment"]);
-    if (!isDeepStrictEqual(now.programs, tested.programs)) throw changedError(differing(now.programs, tested.programs));
+    requireSamePrograms(
+      { ...tested.programs, experiment: tested.experiment },
+      { ...now.programs, experiment: now.experiment },
+    );
   };
   // A study names its programs by their sources, whereas the key names them by their roles.
   const expected = await programDigests([{ ...study.base, experiment }], options);
@@ -35,8 +37,7 @@ export async function executeCard(request: CardRequest, session: Session, run = 
   const { record, page } = await run(study, file, options, session);
   await removeStack(stackName(experiment.name, options), session);
   const images = await testedImagesOf(experiment, chosen, []);
-  const others = differing(record.programs ?? {}, expected);
-  if (others.length > 0) throw changedError(others);
+  requireSamePrograms(expected, record.programs ?? {});
   await requireUnchanged();
   return {
     ...judgeCard(record, selection),
@@ -46,14 +47,6 @@ export async function executeCard(request: CardRequest, session: Session, run = 
     hasSecrets: false,
   };
 }
-
-const differing = (one: Record<string, string>, other: Record<string, string>): string[] =>
-  Object.keys({ ...one, ...other }).filter((name) => one[name] !== other[name]);
-
-const changedError = (names: readonly string[]): RunFailure =>
-  new RunFailure(
-    `the ${names.join(" and the ")} changed during the update, so the report card has no verdict. Run \`pulumi up\` again.`,
-  );
 
 /** The verdict does not depend on it, so a failure is a warning. */
 async function removeStack(name: string, session: Session): Promise<void> {

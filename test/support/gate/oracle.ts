@@ -115,7 +115,7 @@ export class Oracle {
 
   #checkUpdate(step: Step, content: string, { hasSucceeded, loads, releases, wasDisturbed, outputs }: Effects): void {
     const stored = this.#stored?.content === content ? this.#stored.verdict : undefined;
-    const isComplete = step.select === undefined && step.ignore === undefined && !wasDisturbed;
+    const isComplete = [step.select, step.ignore, step.rebuildsAt].every((one) => one === undefined) && !wasDisturbed;
     assert(loads.length <= 1, "repeated run: one update has sent load twice");
     assert(stored === undefined || loads.length === 0, `repeated run: the content is unchanged since its ${stored}`);
     const verdict = step.mistake === undefined ? (stored ?? loads[0]?.verdict) : "error";

@@ -27,6 +27,8 @@ async function execute(step: Step, settings: Settings): Promise<Effects & { read
   let wasInterrupted = false;
   const interruptIf = async (point: "load" | number) => {
     assert(pulumi?.exitCode === null && pulumi.signalCode === null, "Pulumi has ended");
+    if (step.rebuildsAt === point)
+      checkOut({ ...settings, build: "bad", candidate: settings.candidate === "none" ? "none" : "bad" });
     if (step.interrupt?.at !== point) return;
     wasInterrupted = true;
     pulumi.kill(step.interrupt.signal);

@@ -66,6 +66,8 @@ export interface Step {
   readonly refuse?: "StatefulSet" | "ConfigMap" | "rollout";
   /** The field of the network's objects for which a transformation sets `ignoreChanges`. */
   readonly ignore?: keyof typeof ignoredFields;
+  /** The time at which the files of the images are overwritten with a bad build: the provider's first write, or the load. */
+  readonly rebuildsAt?: 1 | "load";
   /** The component that gets a misspelled argument in this step. */
   readonly mistake?: "network" | "run";
   /** The outcome of a run in this step, whatever it tests. */
@@ -99,6 +101,7 @@ export function randomSteps(seed: number, count: number): Step[] {
       ...sometimes(0.2, { skipCheckpoints: true }),
       ...sometimes(0.14, { refuse: pick(["StatefulSet", "ConfigMap", "rollout"] as const) }),
       ...sometimes(0.08, { ignore: pick(["image", "template", "files"] as const) }),
+      ...sometimes(0.08, { rebuildsAt: pick([1, "load"] as const) }),
       ...sometimes(0.05, { mistake: pick(["network", "run"] as const) }),
       ...sometimes(0.12, { load: pick(["fail", "invalid", "error"] as const) }),
       ...sometimes(0.12, { interrupt: { signal, at: pick(["load", "load", 1, 2, 3, 5] as const) } }),
