@@ -67,11 +67,11 @@ export async function decide(gate: pulumi.Resource, request: GateRequest): Promi
   return outcome;
 }
 
-const failedWith = (error: unknown, stored: StoredVerdict | undefined): Outcome => ({
-  current: untested(`No run has tested the current content: ${messageOf(error).split("\n")[0]}`),
-  stored,
-  error,
-});
+function failedWith(error: unknown, stored: StoredVerdict | undefined): Outcome {
+  // The cause of an error for Pulumi has the same text. Further lines list details, which the update prints.
+  const [summary = ""] = (error instanceof pulumi.RunError ? error.message : messageOf(error)).split("\n");
+  return { current: untested(`No run has tested the current content: ${summary.replace(/:$/, ".")}`), stored, error };
+}
 
 async function reachOutcome(gate: pulumi.Resource, urn: string, state: StateResources, request: GateRequest) {
   const { label, name, requirePass } = request;
