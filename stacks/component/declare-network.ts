@@ -65,7 +65,7 @@ export async function declareNetwork(parent: pulumi.Resource, component: string,
   const fromState = planFromState(loaded, traits, keepsData ? deployed : []);
   const recorded = inputs.hasUnknowns ? { ...fromState, changes: [] } : fromState;
   await checks?.ofPlan({ plan: recorded, isDeployed, members });
-  const rootSecret = request.rootSecret ?? rootSecretKeeper(deployed);
+  const rootSecret = request.rootSecret ?? rootSecretKeeper(deployed, keepsData);
   // An inline program runs again in the same process, and the files may have changed since its last update.
   const projectCode = await bundleProjectCode(recorded.experiment, { rereads: request.checks !== undefined });
   const target = await request.createTarget(recorded, isDeployed);

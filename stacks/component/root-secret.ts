@@ -10,9 +10,16 @@ import { EnvironmentError } from "../../schema/errors.ts";
 import { sampleSecret } from "../sample.ts";
 import { dataInState, rootSecretName } from "./network-state.ts";
 
-/** Generates a root secret for a new network, and stores it in a Secret from which later updates read it. */
-export function rootSecretKeeper(state: StateResources): (program: Program) => pulumi.Output<string> {
-  const value = isMocked() ? sampleSecret : storedOrNewRootSecret(state);
+/**
+ * Generates a root secret for a new network, and stores it in a Secret from which later updates read it.
+ *
+ * @param keepsData False if the update starts on empty volumes, which a lost root secret does not prevent
+ */
+export function rootSecretKeeper(
+  state: StateResources,
+  keepsData: boolean,
+): (program: Program) => pulumi.Output<string> {
+  const value = isMocked() ? sampleSecret : storedOrNewRootSecret(state, keepsData);
   return (program) => {
     const secret = program.secret(rootSecretName, rootSecretName, { value: pulumi.secret(value) });
     // No key may exist before the secret that it is derived from is stored.
@@ -25,13 +32,13 @@ export function storedRootSecret(state: StateResources): string | undefined {
   return stored && Buffer.from(stored.value ?? "", "base64").toString();
 }
 
-function storedOrNewRootSecret(state: StateResources): string {
+function storedOrNewRootSecret(state: StateResources, keepsData: boolean): string {
   const stored = storedRootSecret(state);
-  const hasMembers = state.some(({ type }) => type.endsWith(":StatefulSet"));
+  const hasMembers = keepsData && state.some(({ type }) => type.endsWith(":StatefulSet"));
   if (stored === undefined && !hasMembers) return randomBytes(32).toString("hex");
   if (stored !== undefined && isRootSecret(stored)) return stored;
   throw new EnvironmentError(
     "The stack's state lacks the root secret of the deployed network.",
-    "Pass the secret that it was deployed with as `rootSecret`, or remove the network from the program, which deletes its data.",
+    "Pass the secret that it was deployed with as `rootSecret`, or set `discardData` to a new value, which deletes its data.",
   );
 }
