@@ -15,6 +15,7 @@ import { describedRuns } from "../../engine/run/journal/description.ts";
 import { openJournal } from "../../engine/run/journal/journal.ts";
 import type { ChosenTarget } from "../../engine/run/prepare/target.ts";
 import { newRunId, placeOf } from "../../engine/run/request.ts";
+import { findAddedFields } from "../../engine/run/tested/replaced-content.ts";
 import { testedImagesOf } from "../../engine/run/tested/tested-images.ts";
 import { requireDeclaredContent } from "../../engine/run/tested/verify.ts";
 import { knownValue } from "../../pulumi-internals/outputs.ts";
@@ -38,19 +39,20 @@ export async function verifyAndRun(inputs: VerifiedRun): Promise<Judgement> {
   const { results, loaded, run, reporter } = request;
   const place = placeOf(request);
   const data = await originOfData(inputs, place);
+  const applied = await appliedResourcesOf(network, place.namespace);
+  const declared = (await network.tracker?.declared()) ?? [];
   const host: RunHost = {
     rootSecret: async () => String(await knownValue(network.rootSecret)),
     drift: () => allowedDifferences(network, request, drift === "allow"),
     async prepare() {
       await removeRunObjects(place);
-      const applied = await appliedResourcesOf(network, place.namespace);
       await undoUpgrades(place, applied, request);
       await restartStalePods(place, request);
       if (drift === "restore") {
         await restoreObjects(place, await findDrift(place.config, applied), request);
         await waitForRollouts(place, request);
       }
-      await requireDeclaredContent(place, (await network.tracker?.declared()) ?? [], applied);
+      await requireDeclaredContent(place, declared, applied);
       const objects = await knownValue(workloadObjects(network.workloadOf(loaded.experiment, run)));
       return { objects: objects ?? [], followsSuccess: false };
     },
@@ -62,10 +64,22 @@ export async function verifyAndRun(inputs: VerifiedRun): Promise<Judgement> {
   const images = await testedImagesOf(loaded.experiment, inputs.chosen, running, network.target.images);
   return {
     ...verdict,
-    conclusion: data === "new" ? conclusion : `${conclusion} The network had data from before this run.`,
+    conclusion: [conclusion, ...conditionsOf(data, findAddedFields(declared, applied))].join(" "),
     images,
     hasSecrets: network.inputs.secretImages.length > 0,
   };
+}
+
+const maxNamedFields = 3;
+
+/** Returns the sentences about what has influenced a run besides its experiment. */
+function conditionsOf(data: "new" | "kept", addedFields: readonly string[]): string[] {
+  const others = addedFields.length - maxNamedFields;
+  const named = [...addedFields.slice(0, maxNamedFields), ...(others > 0 ? [`and ${others} more`] : [])];
+  return [
+    ...(data === "kept" ? ["The network had data from before this run."] : []),
+    ...(named.length > 0 ? [`Resource options changed ${named.join(", ")}.`] : []),
+  ];
 }
 
 /** @throws RunFailure if the run needs a new network, and this one is not */

@@ -108,7 +108,8 @@ describe.skipIf(!cluster.available)("a network in a Pulumi program", () => {
       await pulumi("preview", "--expect-no-changes");
       env.EDIT = "2";
       await up();
-      expect(await inMember("retained", "sh", "-c", "echo $EDIT")).toContain("2");
+      const [container] = (await statefulSet("retained")).spec?.template.spec?.containers ?? [];
+      expect(container?.env).toContainEqual({ name: "EDIT", value: "2" });
       expect(await rootSecret()).toEqual(before);
       await expectData();
     });

@@ -69,7 +69,7 @@ describe.skipIf(!cluster.available)("a Run as the gate of a release", () => {
   test("states that it ran on older data, and starts on a new network with `fresh`", async () => {
     const { env, up, pulumi, build, outputs, runCount, expectReleased, expectHeldBack } = await openStore();
     await up();
-    expect((await outputs()).conclusion).not.toContain("data from before");
+    expect((await outputs()).conclusion).not.toMatch(/data from before|Resource options/);
     Object.assign(env, { PROTECT: "yes", TOKEN: "second-token" });
     await build("cannot-initialize");
     const [, report = ""] = /data from before this run\. See (\S+)/.exec(await up()) ?? expect.fail("no caveat");

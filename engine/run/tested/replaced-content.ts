@@ -1,4 +1,4 @@
-/** Finds the declared content that Pulumi has not applied, because of `ignoreChanges`, a transformation or a refresh. */
+/** Compares the declared objects with those that Pulumi has applied, which can differ because of `ignoreChanges`, a transformation or a refresh. */
 
 import { parseReference } from "../../../images/reference.ts";
 import type { DeclaredObject } from "../../../stacks/component/tracked-objects.ts";
@@ -11,20 +11,35 @@ import { objectText } from "../../network/drift/live-objects.ts";
 
 /** These fields decide what a program does. A transformation may change all others, such as labels and resource limits. */
 const contentPath = /^(data|binaryData)\b|[cC]ontainers\[[^\]]+\](\.(image|command|args|env)\b.*)?$/;
+const podSpecPath = "spec.template.spec.";
 
 export function findReplacedContent(
   declared: readonly DeclaredObject[],
   applied: readonly AppliedResource[],
 ): DriftedObject[] {
+  return pairsOf(declared, applied).flatMap(({ resource, wanted, actual }) => {
+    const fields = changedFields(wanted, actual).filter(
+      (field) => contentPath.test(field.path) && !keepsContent(field),
+    );
+    return fields.length === 0 ? [] : { resource, fields };
+  });
+}
+
+/** Names the fields of the pods that have another origin than the experiment. An added flag or mount can hide a defect. */
+export const findAddedFields = (declared: readonly DeclaredObject[], applied: readonly AppliedResource[]): string[] =>
+  pairsOf(declared, applied).flatMap(({ resource, wanted, actual }) =>
+    changedFields(actual, wanted)
+      .filter(({ path }) => path.startsWith(podSpecPath))
+      .map(({ path }) => `${path.slice(podSpecPath.length)} of ${objectText(resource)}`),
+  );
+
+function pairsOf(declared: readonly DeclaredObject[], applied: readonly AppliedResource[]) {
   const byName = new Map(applied.map((one) => [objectText(one), one]));
   return declared.flatMap((resource) => {
     const found = byName.get(objectText(resource));
     if (found === undefined) return [];
     const actual = expectedObject(found, undefined);
-    const fields = changedFields(expectedObject(resource, actual), actual).filter(
-      (field) => contentPath.test(field.path) && !keepsContent(field),
-    );
-    return fields.length === 0 ? [] : { resource, fields };
+    return { resource, wanted: expectedObject(resource, actual), actual };
   });
 }
 

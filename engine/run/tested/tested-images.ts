@@ -1,6 +1,8 @@
 /** Names the images that a run has tested, for a release to use. */
 
+import { isDeepStrictEqual } from "node:util";
 import { parseReference } from "../../../images/reference.ts";
+import { upgradeActions } from "../../../schema/actions/upgrade-problems.ts";
 import { versionsOf } from "../../../schema/actions/upgrades.ts";
 import type { Experiment } from "../../../schema/experiment.ts";
 import type { Environment } from "../../../schema/results/environment.ts";
@@ -25,10 +27,16 @@ export async function testedImagesOf(
   deployed?: (name: string) => string,
 ): Promise<Record<string, string>> {
   const { pullsImages } = await targetTraits(name, settings.options);
-  // An upgrade can replace the first version before any load, so `network` stands for the last one.
-  const last = { ...experiment, network: versionsOf(experiment).at(-1), actions: [] } as Experiment;
-  const ofUpgrades = [...imageUsesOf(experiment, pullsImages)].filter(([place]) => place.startsWith("actions."));
-  const uses = new Map([...imageUsesOf(last, pullsImages), ...ofUpgrades]);
+  // An upgrade can replace a version before any load. `network` therefore stands for the last version.
+  const network = versionsOf({ ...experiment, actions: upgradeActions(experiment) }).at(-1);
+  const last = { ...experiment, network, actions: [] } as Experiment;
+  const uses = imageUsesOf(last, pullsImages);
+  const lastUses = [...uses.values()];
+  for (const [place, use] of imageUsesOf(experiment, pullsImages)) {
+    const action = experiment.actions.find((_, index) => place.startsWith(`actions.${index}.`));
+    if (action === undefined) continue;
+    if (!action.precedesLoad || lastUses.some((one) => isDeepStrictEqual(one, use))) uses.set(place, use);
+  }
   const names = [...uses.values()].flatMap((use) => ("name" in use ? use.name : []));
   const images = deployed ?? (await findImages(module, settings, names)).images;
   const describe = (reference: string): string => {

@@ -195,11 +195,12 @@ test("the digests notice a moved tag and a rebuild in Docker, and omit a tag wit
   expect(await digests()).toEqual({ "image network in Docker": "sha256:aa" });
 });
 
-test("the tested images have a key for each place", async () => {
+test("the tested images have a key for each place, and omit the versions that were replaced before the load", async () => {
   const { store, home } = await setUp();
   const web = { replicas: 1, ports: { http: 80 }, image: { packages: ["nginx"] } };
   const written = experimentWith({ image: `${store}:main`, groups: { web } }, [
-    { at: "2s", upgrade: { image: `${store}:next` } },
+    { at: "0s", upgrade: { image: `${store}:next` } },
+    { at: "start", upgrade: { image: `example.org/skipped@${digestOf("skipped")}` } },
   ]);
   const { experiment, chosen } = await pin(written, local);
   const built = await describeImage(home, "packages__nginx");

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { describeDrift } from "../../../../../engine/network/drift/find-drift.ts";
-import { findReplacedContent } from "../../../../../engine/run/tested/replaced-content.ts";
+import { findAddedFields, findReplacedContent } from "../../../../../engine/run/tested/replaced-content.ts";
 
 const member = {
   name: "member",
@@ -14,10 +14,9 @@ const statefulSet = (...containers: object[]) => ({
   spec: { template: { spec: { containers } } },
 });
 
-function differences(declared: object, applied: object): string[] {
-  const resourceOf = (fields: object) => ({ type: "", hash: "", inputs: { metadata: { name: "member" }, ...fields } });
-  return describeDrift(findReplacedContent([resourceOf(declared)], [resourceOf(applied)]));
-}
+const resourceOf = (fields: object) => ({ type: "", hash: "", inputs: { metadata: { name: "member" }, ...fields } });
+const differences = (declared: object, applied: object): string[] =>
+  describeDrift(findReplacedContent([resourceOf(declared)], [resourceOf(applied)]));
 
 test.for([
   ["image", { image: "orrery.dev/store:3c4d" }],
@@ -39,6 +38,16 @@ test("a transformation may add to a pod, change its limits, and take the image f
     resources: { limits: { memory: "1Gi" } },
   };
   expect(differences(statefulSet(member), statefulSet(changed, { name: "proxy", image: "proxy" }))).toEqual([]);
+});
+
+test("the fields that a transformation has added to a pod are named", () => {
+  const addedBy = (change: object) =>
+    findAddedFields([resourceOf(statefulSet(member))], [resourceOf(statefulSet({ ...member, ...change }))]);
+  expect(addedBy({ volumeMounts: [] })).toEqual([]);
+  expect(addedBy({ args: ["--sync", "--safe"], volumeMounts: [{ mountPath: "/bin" }] })).toEqual([
+    "containers[member].args of StatefulSet member",
+    "containers[member].volumeMounts of StatefulSet member",
+  ]);
 });
 
 test("a Secret is compared in either of its forms, and its values are not shown", () => {
