@@ -108,7 +108,9 @@ async function reachOutcome(gate: pulumi.Resource, urn: string, state: StateReso
   const isOpen = reused !== undefined && judged(reused).error === undefined;
   const attempt = () => execute().catch((cause: unknown) => failedWith(errorForPulumi(cause, name), stored));
   const executed = await inStep({ urn, name, state }, isOpen ? undefined : attempt);
-  const skipped = notTested("this update skips the run. Run `pulumi up` without --target and --exclude");
+  const skipped = notTested(
+    "this update skips the run. Run `pulumi up` without --target and --exclude, and do not give the run `ignoreChanges`",
+  );
   const outcome = executed ?? { ...(reused === undefined ? skipped : judged(reused)), isSkipped: true };
   if (outcome.error === undefined && !isMocked()) await showVerdict(outcome.current, gate);
   return outcome;
