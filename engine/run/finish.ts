@@ -3,6 +3,7 @@
 import { RunFailure } from "../../schema/errors.ts";
 import { fileError } from "../../toolchain/file-errors.ts";
 import { retryClusterRequest } from "../network/cluster/retry.ts";
+import { hasJob } from "../network/cluster/run-objects.ts";
 import type { EndedRun } from "./collect/collect.ts";
 import { collect } from "./collect/collect.ts";
 import type { RunDescription } from "./journal/description.ts";
@@ -36,14 +37,20 @@ export async function collectAndJudge(request: RunContext, conductor: ConductorC
 /**
  * Waits for the end of a run that another command has started, and then collects and judges it.
  *
- * @returns undefined if the conductor does not know the run, or the run never started or was aborted
+ * @returns undefined if the conductor does not know the run, or the run never started, was aborted or has lost its drivers
  * @throws ServiceUnreachable if the conductor does not respond
  */
 export async function finishRun(request: RunContext, description: RunDescription): Promise<RunOutcome | undefined> {
   const retry = { ...retryOptions(request), forMs: 60_000 };
   const conductor = await retryClusterRequest(() => findConductor(placeOf(request), request.run), retry);
-  if (conductor === undefined || !hasResults(await retryClusterRequest(() => conductor.status(), retry)))
+  if (conductor === undefined) return undefined;
+  const status = await retryClusterRequest(() => conductor.status(), retry);
+  if (!hasResults(status)) return undefined;
+  const awaitsDrivers = status?.state !== "complete" && status?.workers.some(({ doneAtMs }) => doneAtMs === null);
+  if (awaitsDrivers && !(await retryClusterRequest(() => hasJob(placeOf(request), request.run), retry))) {
+    await conductor.stop();
     return undefined;
+  }
   const completed = await waitForCompletion(request, conductor, description.deadlineSeconds);
   return await collectAndJudge(request, conductor, { completed, nodes: { incidents: [] }, description });
 }

@@ -61,6 +61,12 @@ export async function removeRunObjects({ config, namespace }: RunPlace): Promise
   for (const spec of specs.items) await ifFound(core.deleteNamespacedConfigMap(requestFor(spec)));
 }
 
+/** Returns false once a later deployment, or a user, has deleted the Job of a run's drivers. */
+export async function hasJob({ config, namespace }: RunPlace, run: string): Promise<boolean> {
+  const query = { namespace, labelSelector: `${runLabel}=${run}` };
+  return (await config.makeApiClient(BatchV1Api).listNamespacedJob(query)).items.length > 0;
+}
+
 /** Waits until the drivers of earlier runs have stopped, because they would write the same keys as a new run. */
 export async function waitForEarlierDrivers({ config, namespace }: RunPlace, signal: AbortSignal): Promise<void> {
   const query = { namespace, labelSelector: runLabel, fieldSelector: "status.phase!=Succeeded,status.phase!=Failed" };

@@ -65,6 +65,8 @@ export class Oracle {
       this.#isInSync = false;
     // These may cost the network, and with it the verdict.
     if (step.byHand !== undefined || step.select?.startsWith("replace")) this.#stored = undefined;
+    // A refresh changes the state of the members if it finds an earlier change by hand.
+    if (!this.#isInSync && (step.refresh || step.command === "refresh")) this.#stored = undefined;
     this.#checkReleases(step, effects);
     for (const load of effects.loads) this.#checkData(load);
     this.#checkOutputs(effects.outputs);

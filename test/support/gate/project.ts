@@ -81,7 +81,7 @@ export function program(settings: Settings, content: string, { mistake, ignore }
       : undefined;
   const network = new Network(
     networkName,
-    { file: "store.yaml", discardData, ...(mistake === "network" && misspelled) },
+    { file: "store.yaml", adopt: true, discardData, ...(mistake === "network" && misspelled) },
     { transformations: [ignoreChanges] },
   );
   const run = new Run("smoke", {
