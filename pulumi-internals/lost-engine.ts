@@ -1,10 +1,20 @@
+/** Pulumi does not end a program whose engine was killed. A run would continue unseen, and keep its network locked. */
+
+import * as pulumi from "@pulumi/pulumi";
+
+const pollMs = 1_000;
+/** The state of a gRPC channel whose server refuses connections. */
+const transientFailure = 3;
+
 const exit = (): never => process.exit(1);
 
-/**
- * Ends a program once its engine has been killed, which closes its standard error. The SDK reports a message that it cannot
- * deliver there, and logs the failed write as another message, without end. An inline program has its host's output, and continues.
- */
+/** Ends this process once its engine is gone. An inline program shares its process with its host, and continues. */
 export function exitWithEngine(): void {
-  if (process.env.PULUMI_NODEJS_ENGINE && !process.stderr.listeners("error").includes(exit))
-    process.stderr.on("error", exit);
+  if (!process.env.PULUMI_NODEJS_ENGINE || process.stderr.listeners("error").includes(exit)) return;
+  // The SDK prints a message that it cannot deliver, and logs the failed write as another one. That loop blocks all timers.
+  process.stderr.on("error", exit);
+  const channel = Object(pulumi.runtime.getEngine()).getChannel?.();
+  setInterval(() => {
+    if (channel?.getConnectivityState(true) === transientFailure) exit();
+  }, pollMs).unref();
 }

@@ -79,6 +79,7 @@ describe.skipIf(!cluster.available)("a Run as the gate of a release", () => {
     });
     env.PROTECT = "";
     await up();
+    expect((await outputs()).conclusion).not.toContain("Resource options");
 
     env.RUN = JSON.stringify({ fresh: true, removeAfterPass: true });
     await pulumi("preview");

@@ -1,5 +1,6 @@
 /** Compares the declared objects with those that Pulumi has applied, which can differ because of `ignoreChanges`, a transformation or a refresh. */
 
+import { quantityToScalar } from "@kubernetes/client-node/dist/util.js";
 import { parseReference } from "../../../images/reference.ts";
 import type { DeclaredObject } from "../../../stacks/component/tracked-objects.ts";
 import { expectedObject } from "../../network/drift/allowed-changes.ts";
@@ -29,9 +30,15 @@ export function findReplacedContent(
 export const findAddedFields = (declared: readonly DeclaredObject[], applied: readonly AppliedResource[]): string[] =>
   pairsOf(declared, applied).flatMap(({ resource, wanted, actual }) =>
     changedFields(actual, wanted)
-      .filter(({ path }) => path.startsWith(podSpecPath))
+      .filter((field) => field.path.startsWith(podSpecPath) && !isSameQuantity(field))
       .map(({ path }) => `${path.slice(podSpecPath.length)} of ${objectText(resource)}`),
   );
+
+/** The plugin stores a quantity in its canonical form, such as `1` for `1000m`. */
+const isSameQuantity = ({ path, planned, live }: ChangedField): boolean =>
+  /\.(resources\.(requests|limits)\.|emptyDir\.sizeLimit$)/.test(path) &&
+  live !== undefined &&
+  Number(quantityToScalar(String(planned))) === Number(quantityToScalar(String(live)));
 
 function pairsOf(declared: readonly DeclaredObject[], applied: readonly AppliedResource[]) {
   const byName = new Map(applied.map((one) => [objectText(one), one]));

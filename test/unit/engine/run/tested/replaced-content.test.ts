@@ -43,7 +43,7 @@ test("a transformation may add to a pod, change its limits, and take the image f
 test("the fields that a transformation has added to a pod are named", () => {
   const addedBy = (change: object) =>
     findAddedFields([resourceOf(statefulSet(member))], [resourceOf(statefulSet({ ...member, ...change }))]);
-  expect(addedBy({ volumeMounts: [] })).toEqual([]);
+  expect(addedBy({ volumeMounts: [], resources: { limits: { memory: "65536Ki" } } })).toEqual([]);
   expect(addedBy({ args: ["--sync", "--safe"], volumeMounts: [{ mountPath: "/bin" }] })).toEqual([
     "containers[member].args of StatefulSet member",
     "containers[member].volumeMounts of StatefulSet member",
