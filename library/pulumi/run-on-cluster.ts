@@ -7,6 +7,7 @@ import { workloadObjects } from "../../components/workload/workload-run.ts";
 import type { RunPlace } from "../../engine/network/cluster/run-objects.ts";
 import { removeRunObjects } from "../../engine/network/cluster/run-objects.ts";
 import { findDrift } from "../../engine/network/drift/find-drift.ts";
+import { objectText } from "../../engine/network/drift/live-objects.ts";
 import { restartStalePods, restoreObjects, undoUpgrades } from "../../engine/network/drift/restore.ts";
 import { waitForRollouts } from "../../engine/network/drift/rollouts.ts";
 import type { RunHost } from "../../engine/run/deploy/run-deployment.ts";
@@ -48,7 +49,9 @@ export async function verifyAndRun(inputs: VerifiedRun): Promise<Judgement> {
       await removeRunObjects(place);
       await undoUpgrades(place, applied, request);
       await restartStalePods(place, request);
-      if (drift === "restore") {
+      // Pods may never start without an object that Pulumi has failed to create, which the verification then reports.
+      const created = new Set(applied.map(objectText));
+      if (drift === "restore" && declared.every((object) => created.has(objectText(object)))) {
         await restoreObjects(place, await findDrift(place.config, applied), request);
         await waitForRollouts(place, request);
       }
