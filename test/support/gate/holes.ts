@@ -20,9 +20,10 @@ export const holes: Readonly<Record<string, Hole>> = {
     steps: [{ set: { candidate: "good" } }, { set: { candidate: "bad" } }],
   },
   "a run tests the old pods": {
-    module: "engine/run/tested/verify.ts",
-    name: "requireDeclaredContent",
-    replacement: async () => undefined,
+    module: "library/pulumi/run-on-cluster.ts",
+    name: "verifyAndRun",
+    // Without declared objects, the run compares the cluster only with the state.
+    replacement: (verifyAndRun, run) => verifyAndRun({ ...run, network: { ...run.network, tracker: undefined } }),
     steps: [{}, { set: { build: "bad" }, select: "exclude members" }],
   },
   "a moved tag is not pulled": {
