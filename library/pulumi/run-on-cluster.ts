@@ -20,7 +20,7 @@ import { findAddedFields } from "../../engine/run/tested/replaced-content.ts";
 import { testedImagesOf } from "../../engine/run/tested/tested-images.ts";
 import { requireDeclaredContent } from "../../engine/run/tested/verify.ts";
 import { knownValue } from "../../pulumi-internals/outputs.ts";
-import { RunFailure } from "../../schema/errors.ts";
+import { formatNameList, RunFailure } from "../../schema/errors.ts";
 import { networkSelector } from "../../schema/network/member-pods.ts";
 import type { Tested } from "../../schema/results/environment.ts";
 import { apiErrorText, coreApi } from "../../targets/kube-client.ts";
@@ -73,15 +73,11 @@ export async function verifyAndRun(inputs: VerifiedRun): Promise<Judgement> {
   };
 }
 
-const maxNamedFields = 3;
-
 /** Returns the sentences about what has influenced a run besides its experiment. */
 function conditionsOf(data: "new" | "kept", addedFields: readonly string[]): string[] {
-  const others = addedFields.length - maxNamedFields;
-  const named = [...addedFields.slice(0, maxNamedFields), ...(others > 0 ? [`and ${others} more`] : [])];
   return [
     ...(data === "kept" ? ["The network had data from before this run."] : []),
-    ...(named.length > 0 ? [`Resource options changed ${named.join(", ")}.`] : []),
+    ...(addedFields.length > 0 ? [`Resource options changed ${formatNameList(addedFields)}.`] : []),
   ];
 }
 

@@ -33,12 +33,13 @@ export async function findOrigin(component: string, namespace: string, request: 
   const state = stateOfNetwork(stackState, component, namespace);
   const retained = state.length === 0 ? await request.findRetained?.() : undefined;
   const deployed = retained?.objects ?? state;
-  const isNeeded = async () =>
-    (await forRuns?.needsNewNetwork(await knownValue(request.rootSecret ?? storedRootSecret(state)), stackState)) ===
-    true;
+  const renewalRequest = forRuns && {
+    token: forRuns.discardToken,
+    isNeeded: async () =>
+      await forRuns.needsNewNetwork(await knownValue(request.rootSecret ?? storedRootSecret(state)), stackState),
+  };
   // Pulumi can replace only the objects in its state, so an adopted network is not replaced in the same update.
-  const canRenew = forRuns !== undefined && retained === undefined;
-  const renewal = await planRenewal(deployed, canRenew ? { token: forRuns.discardToken, isNeeded } : undefined);
+  const renewal = await planRenewal(deployed, retained === undefined ? renewalRequest : undefined);
   return {
     ...childNamesOf(component, state, stackState),
     stackState,
