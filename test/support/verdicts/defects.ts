@@ -13,6 +13,7 @@ import { logUniform, maxMembers, permutationsOf, shares } from "./designs.ts";
  * | wrong state | one member serves another state from some height on |
  * | lost saved data | some blocks or keys of the saved network are gone |
  * | crash | a member panics once, and is restarted at once |
+ * | divergence | one member of a store treats writes with an unknown outcome unlike the others; see unknown-outcomes.ts |
  */
 export const defectKinds = [
   "lost inserts",
@@ -26,7 +27,7 @@ export const defectKinds = [
   "lost saved data",
   "crash",
 ] as const;
-export type DefectKind = (typeof defectKinds)[number];
+export type DefectKind = (typeof defectKinds)[number] | "divergence";
 
 export interface DrawnDefect {
   /** The first of these kinds that the network can have occurs. */

@@ -44,6 +44,7 @@ export function describeTimeline(timeline: Timeline): string[] {
       .map(([name, value]) => `${name}=${value}`)
       .join(", ")}`,
     `Conditions: ${JSON.stringify(conditions)}`,
+    ...(design.kind === "store" ? [`Writes without a leader: ${JSON.stringify(timeline.unknownOutcomes)}`] : []),
     `Load: ${experiment.arrival}, for ${experiment.measureSeconds} s`,
     ...(recoverMs === null ? [] : [`Deadline for the recovery: ${formatMs(recoverMs)}`]),
     ...outages.map(

@@ -6,16 +6,18 @@ import { timelineOf } from "./timeline.ts";
 /** The ways in which a defect or moderate damage can be missed without a wrong claim. */
 export const excuses = {
   "no effect":
-    "The defect did not take effect during the measured load, or the damage cost nothing outside the faults.",
+    "The defect did not take effect during the measured load, later writes replaced all diverged values, or the damage cost nothing outside the faults.",
   "below the limit": "Fewer writes were lost than the verdict claims to detect.",
   tolerated: "A mempool lost transactions, no objective forbids that, and the first sentence states the loss.",
 } as const;
 type Excuse = keyof typeof excuses;
 
+const hasDefect = (truth: JudgedCase["truth"]): boolean => truth === "unsafe" || truth === "diverged";
+
 /** Returns the reason why a network need not fail, or state a change, if there is one. */
 export function excuseOf({ scenario, truth, facts, detectableWrites, caveats }: JudgedCase): Excuse | undefined {
   if (truth === "moderate") return facts.hasDamage ? undefined : "no effect";
-  if (truth !== "unsafe") return undefined;
+  if (!hasDefect(truth)) return undefined;
   if (!facts.hasDefect) return "no effect";
   if (facts.lostWrites > 0 && facts.lostWrites < detectableWrites) return "below the limit";
   const isStated = caveats.some((text) => / lost \d.* transaction/.test(text));
@@ -25,7 +27,7 @@ export function excuseOf({ scenario, truth, facts, detectableWrites, caveats }: 
 export function isWrong(judged: JudgedCase): boolean {
   const { truth, verdict } = judged;
   if (truth === "sound" || truth === "busy") return verdict === "fail";
-  return verdict === "pass" && (truth === "damaged" || (truth === "unsafe" && excuseOf(judged) === undefined));
+  return verdict === "pass" && (truth === "damaged" || (hasDefect(truth) && excuseOf(judged) === undefined));
 }
 
 export const isSilentPass = ({ verdict, caveats }: JudgedCase): boolean => verdict === "pass" && caveats.length === 0;

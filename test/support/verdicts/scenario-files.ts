@@ -6,19 +6,24 @@ import { z } from "zod";
 import { messageOf } from "../../../schema/errors.ts";
 import { type Scenario, scenarios } from "./scenarios.ts";
 
-/** Returns the paths of the fields of a scenario and of its parts. */
-const fieldsOf = (scenario: unknown): string =>
-  Object.entries(Object(scenario))
-    .flatMap(([part, value]) => [part, ...Object.keys(Object(value)).map((field) => `${part}.${field}`)])
-    .sort()
-    .join();
+/** Describes each part of a scenario by its name and its fields. */
+const shapesOf = (scenario: object): string[] =>
+  Object.entries(scenario).map(([part, value]) => `${part}: ${Object.keys(Object(value)).sort().join()}`);
 
-/** The fields of chains and of stores, with and without damage. A file of an older generator may lack some. */
-const currentFields = new Set(fc.sample(scenarios, { seed: 1, numRuns: 400 }).map(fieldsOf));
+const samples = fc.sample(scenarios, { seed: 1, numRuns: 400 });
+/** The shapes that each part can have. A file of an older generator may lack some fields. */
+const currentShapes = new Set(samples.flatMap(shapesOf));
+const isCurrent = (shapes: readonly string[]): boolean =>
+  shapes.length === Object.keys(samples[0] ?? {}).length && shapes.every((shape) => currentShapes.has(shape));
 
-const fileSchema = z
-  .array(z.custom<Scenario>((value) => currentFields.has(fieldsOf(value)), "its fields are not those of scenarios.ts"))
-  .min(1);
+/** The parts that a file may omit. */
+const defaultParts: Partial<Scenario> = { unknownOutcomes: null };
+
+const scenarioSchema = z.preprocess(
+  (value) => ({ ...defaultParts, ...Object(value) }),
+  z.custom<Scenario>((value) => isCurrent(shapesOf(Object(value))), "its fields are not those of scenarios.ts"),
+);
+const fileSchema = z.array(scenarioSchema).min(1);
 
 export async function writeScenarios(file: string, related: readonly Scenario[]): Promise<void> {
   await mkdir(dirname(file), { recursive: true });

@@ -7,6 +7,7 @@ import { seededRandom } from "../../../workloads/core/random.ts";
 import { type Conditions, conditions } from "./conditions.ts";
 import { type DrawnDefect, defects } from "./defects.ts";
 import { type Design, designs, logUniform, maxMembers, permutationsOf, shares } from "./designs.ts";
+import { type UnknownOutcomes, unknownOutcomes } from "./unknown-outcomes.ts";
 
 export interface DrawnFault {
   readonly kind: "kill" | "pause" | "partition";
@@ -87,6 +88,8 @@ export interface Scenario {
   readonly damage: DrawnDamage | null;
   /** A defect replaces the damage. */
   readonly defect: DrawnDefect | null;
+  /** Only stores use this part. */
+  readonly unknownOutcomes: UnknownOutcomes | null;
 }
 
 export const numberings = permutationsOf([...Array(maxMembers).keys()]);
@@ -147,6 +150,7 @@ const parts = {
   damage: fc.option(damages, { freq: 5 }),
   conditions,
   defect: fc.oneof({ weight: 4, arbitrary: fc.constant(null) }, defects),
+  unknownOutcomes,
 };
 
 export const scenarios: fc.Arbitrary<Scenario> = fc.record(parts);
@@ -163,5 +167,6 @@ export function drawScenario(seed: number, index: number): Scenario {
     damage: draw(parts.damage),
     conditions: draw(parts.conditions),
     defect: draw(parts.defect),
+    unknownOutcomes: draw(parts.unknownOutcomes),
   };
 }

@@ -184,11 +184,13 @@ function canHave(network: Network, kind: DefectKind): boolean {
 
 function placeDefect(network: Network, outages: readonly Outage[], drawn: DrawnDefect): Defect {
   const { kinds, victim, onset, start, crashAfterMs, ...extent } = drawn;
-  const kind = kinds.find((one) => canHave(network, one)) ?? "crash";
+  const diverges = network.design.kind === "store" && network.unknownOutcomes?.diverges && outages.length > 0;
+  const kind = diverges ? "divergence" : (kinds.find((one) => canHave(network, one)) ?? "crash");
   const candidates = kind === "crash" ? outages.filter(restarts) : outages;
   const cause = onset === "with the last fault" ? candidates.at(-1) : undefined;
   const spontaneousMs = measureFromMs + Math.floor(start * (network.loadToMs - measureFromMs));
   const causedMs = kind === "crash" ? cause && cause.runsAtMs + crashAfterMs : cause?.fromMs;
   const member = memberAt(cause?.members ?? network.members, victim);
+  if (diverges) return { ...extent, kind, member, scope: "one", pattern: "share", fromMs: loadFromMs };
   return { ...extent, kind, member, fromMs: causedMs ?? spontaneousMs };
 }

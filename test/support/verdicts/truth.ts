@@ -33,6 +33,7 @@ export const truths = {
   busy: "The network is sound, and the machine is short of CPU for a part of the run.",
   damaged: "A subject stops for good, keeps less than half of its work, or falls behind without bound.",
   unsafe: "The network loses or contradicts data, or a member panics.",
+  diverged: "One member of a store treats writes with an unknown outcome unlike the others.",
 } as const;
 export type Truth = keyof typeof truths;
 
@@ -47,7 +48,7 @@ const provenOperation = { events: 100, damagedUpTo: 0.8 };
 const usualSyncMs = 10_000;
 
 export function truthOf(timeline: Timeline): CaseClass {
-  if (timeline.defect !== null) return "unsafe";
+  if (timeline.defect !== null) return timeline.defect.kind === "divergence" ? "diverged" : "unsafe";
   const truth = truthOfRecovery(timeline);
   if (timeline.conditions.shortage === null) return truth;
   return truth === "sound" ? "busy" : "obscured";

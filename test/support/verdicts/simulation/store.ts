@@ -1,6 +1,8 @@
+import { type Random, seededRandom } from "../../../../workloads/core/random.ts";
 import { roleTimeoutMs } from "../../../../workloads/custom/role.ts";
 import type { StoreDesign } from "../designs.ts";
 import { type Member, startsFromSaved } from "../timeline.ts";
+import type { UnknownOutcomes } from "../unknown-outcomes.ts";
 import { hasLostSaved, savedKeys, savedValueOf } from "./saved-network.ts";
 import { query } from "./transport.ts";
 import type { Program, Response, World } from "./world.ts";
@@ -16,6 +18,8 @@ interface Version {
   readonly value: string | null;
   /** True if the defect removes this version, as soon as it has begun. */
   readonly isLost: boolean;
+  /** Returns true if a member has this version now. By default, all members have it. */
+  readonly isHeldBy?: (member: Member) => boolean;
 }
 
 /** A replicated key-value store whose leader needs a majority. */
@@ -23,11 +27,13 @@ export class Store implements Program {
   readonly #world: World;
   readonly #design: StoreDesign;
   readonly #versions = new Map<string, Version[]>();
+  readonly #random: Random;
   #leader: Member | undefined;
 
   constructor(world: World, design: StoreDesign) {
     this.#world = world;
     this.#design = design;
+    this.#random = seededRandom(world.timeline.seed, 0x57043);
     this.#elect(world.nowMs);
   }
 
@@ -43,9 +49,9 @@ export class Store implements Program {
       ),
   };
 
-  write(member: Member, key: string, value: string | null): Response {
+  write(member: Member, key: string, value: string | null): Response | Promise<Response> {
     const atMs = this.#world.nowMs;
-    if (!this.#reachesLeader(member)) return unavailable;
+    if (!this.#reachesLeader(member)) return this.#writeWithoutLeader(member, key, value);
     if (this.#design.followers === "redirect" && member !== this.#leader) return { status: 307 };
     if (this.#world.fails("progress", atMs)) return unavailable;
     const versions = this.#versions.get(key) ?? [];
@@ -59,6 +65,37 @@ export class Store implements Program {
     versions.push({ atMs, value, isLost });
     this.#versions.set(key, versions);
     return { status: 200 };
+  }
+
+  #writeWithoutLeader(member: Member, key: string, value: string | null): Response | Promise<Response> {
+    const world = this.#world;
+    const { unknownOutcomes } = world.timeline;
+    if (unknownOutcomes === null) return unavailable;
+    const receivedAtMs = world.nowMs;
+    const settle = (): void => {
+      if (world.hasCrashedSince(member, receivedAtMs)) return;
+      if (this.#reachesLeader(member)) this.#settle(member, key, value, unknownOutcomes);
+      else world.at(world.nowMs + heartbeatMs, settle);
+    };
+    settle();
+    return unknownOutcomes.answer === "none" ? new Promise(() => undefined) : { status: unknownOutcomes.answer };
+  }
+
+  /** Decides the fate of a write that a member received while it had no leader. */
+  #settle(receiver: Member, key: string, value: string | null, { fate, spreadMs }: UnknownOutcomes): void {
+    const world = this.#world;
+    const victim = world.timeline.defect?.member;
+    const deviates = (fate === "committed" || receiver === victim) && world.isHitBy("divergence");
+    if (fate === "dropped" && !deviates) return;
+    const versions = this.#versions.get(key) ?? [];
+    const spreadAtMs = world.nowMs + (this.#design.reads === "stale" ? spreadMs * this.#random.next() : 0);
+    const isHeldBy = (member: Member): boolean => {
+      if (fate === "dropped") return member === victim;
+      return !(deviates && member === victim) && (member === receiver || world.nowMs >= spreadAtMs);
+    };
+    // The client may have sent the write again, and this copy must not bring back what the defect has lost.
+    const isLost = versions.some((version) => version.isLost && version.value === value);
+    this.#versions.set(key, [...versions, { atMs: world.nowMs, value, isLost, isHeldBy }]);
   }
 
   read(member: Member, key: string): Response {
@@ -75,15 +112,19 @@ export class Store implements Program {
     facts.damagedKeys = [...this.#versions].filter(
       ([key, versions]) => victim !== undefined && this.#valueAt(victim, key, nowMs) !== versions.at(-1)?.value,
     ).length;
+    if (timeline.defect?.kind !== "divergence") return;
+    const valuesOf = (key: string) => new Set(timeline.members.map((member) => this.#valueAt(member, key, nowMs)));
+    facts.divergedKeys = [...this.#versions.keys()].filter((key) => valuesOf(key).size > 1).length;
+    facts.hasDefect = facts.divergedKeys > 0;
   }
 
   #valueAt(member: Member, key: string, untilMs: number): string | null {
     const { defect } = this.#world.timeline;
     const forgets =
       defect !== null && this.#world.nowMs >= defect.fromMs && (defect.scope === "all" || member === defect.member);
-    return (
-      this.#versions.get(key)?.findLast(({ atMs, isLost }) => atMs <= untilMs && !(isLost && forgets))?.value ?? null
-    );
+    const isVisible = ({ atMs, isLost, isHeldBy }: Version): boolean =>
+      atMs <= untilMs && !(isLost && forgets) && (isHeldBy?.(member) ?? true);
+    return this.#versions.get(key)?.findLast(isVisible)?.value ?? null;
   }
 
   #savedValue(member: Member, key: string): string | undefined {

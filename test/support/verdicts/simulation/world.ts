@@ -33,6 +33,8 @@ export interface Facts {
   /** The acknowledged writes that a store forgot, and the keys that lack their last acknowledged write as a result. */
   lostWrites: number;
   damagedKeys: number;
+  /** The keys on which the members of a store with a divergence differ at the end. */
+  divergedKeys: number;
   /** The acknowledged transactions of the measured load and its warm-up that were dropped. */
   lostTransactions: number;
   /** The largest number of blocks that a member had reported and then replaced at once, after the warm-up. */
@@ -50,6 +52,7 @@ export class World {
     hasDamage: false,
     lostWrites: 0,
     damagedKeys: 0,
+    divergedKeys: 0,
     lostTransactions: 0,
     reorgDepth: 0,
     longestGapMs: 0,

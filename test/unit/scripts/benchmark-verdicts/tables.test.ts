@@ -16,6 +16,7 @@ const facts = {
   hasDamage: false,
   lostWrites: 0,
   damagedKeys: 0,
+  divergedKeys: 0,
   lostTransactions: 0,
   reorgDepth: 0,
   longestGapMs: 0,
