@@ -99,7 +99,7 @@ export function renderTables(cases: Cases, drawn: readonly CaseClass[]): string 
     { ...truths, ...opinions }[name],
   ]);
   return [
-    "A sound network should pass, a busy one must not fail, and a damaged or unsafe one must not pass. The ranges are 95 % confidence intervals, and the wait follows the load.",
+    "A sound network should pass, and must not fail on a busy machine or during an outage. A damaged or unsafe one must not pass. The ranges are 95 % confidence intervals, and the wait follows the load.",
     markdownTable(
       ["class", `of ${formatCount(drawn.length)} draws:`, "definition"],
       [...definitions, ...Object.entries(excuses).map(([name, text]) => [`…, ${name}`, "", text])],
@@ -107,6 +107,9 @@ export function renderTables(cases: Cases, drawn: readonly CaseClass[]): string 
     verdictTable("class", cases, (judged) => [[judged.truth, excuseOf(judged) ?? []].flat().join(", ")]),
     `Sound networks that state a change that did not happen: ${shareOf(sound, statesFalseChange)}`,
     verdictTable("sound, by design", sound, byDesign),
+    verdictTable("outage, by service", withTruth(cases, "outage"), ({ scenario }) => [
+      scenario.clusterOutage?.service ?? "",
+    ]),
     verdictTable("damaged, by design", damaged, byDesign),
     verdictTable("damaged, by pattern", damaged, byDamage("pattern")),
     verdictTable("damaged, by subject", damaged, byDamage("subject")),

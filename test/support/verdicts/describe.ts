@@ -1,6 +1,7 @@
 import { formatMs } from "../../../analysis/report/format.ts";
 import type { Design } from "./designs.ts";
 import { recoverLimitMs } from "./pace.ts";
+import { placeClusterOutage } from "./simulation/cluster-outage.ts";
 import { measureFromMs, type Timeline } from "./timeline.ts";
 
 const namesOf = (traits: Readonly<Record<string, boolean>>): string[] =>
@@ -34,6 +35,14 @@ export function traitsOf(design: Design): string[] {
   ];
 }
 
+function describeClusterOutage(timeline: Timeline, timeOf: (atMs: number) => string): string[] {
+  const outage = placeClusterOutage(timeline);
+  if (outage === null) return [];
+  const { service, fromMs, toMs, requests, driversReconnect, peersReconnect } = outage;
+  const effects = JSON.stringify({ requests, driversReconnect, peersReconnect });
+  return [`Outage of ${service} from ${timeOf(fromMs)} to ${timeOf(toMs)}: ${effects}`];
+}
+
 /** Returns lines that describe what happens in a scenario. Times count from the start of the measure phase. */
 export function describeTimeline(timeline: Timeline): string[] {
   const { design, experiment, conditions, outages, damage, defect } = timeline;
@@ -51,6 +60,7 @@ export function describeTimeline(timeline: Timeline): string[] {
       ({ kind, members, fromMs, syncedAtMs }) =>
         `At ${timeOf(fromMs)}: ${kind} of ${members.map(({ pod }) => pod).join(", ")}; back in service at ${timeOf(syncedAtMs)}`,
     ),
+    ...describeClusterOutage(timeline, timeOf),
   ];
   if (defect !== null) {
     const { kind, member, fromMs, ...extent } = defect;

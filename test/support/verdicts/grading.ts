@@ -26,7 +26,7 @@ export function excuseOf({ scenario, truth, facts, detectableWrites, caveats }: 
 
 export function isWrong(judged: JudgedCase): boolean {
   const { truth, verdict } = judged;
-  if (truth === "sound" || truth === "busy") return verdict === "fail";
+  if (truth === "sound" || truth === "busy" || truth === "outage") return verdict === "fail";
   return verdict === "pass" && (truth === "damaged" || (hasDefect(truth) && excuseOf(judged) === undefined));
 }
 
@@ -52,7 +52,9 @@ interface Figure {
 }
 
 const isSoundOr = ({ truth, scenario }: JudgedCase, kind?: string): boolean =>
-  scenario.conditions.shortage === null && (truth === "sound" || timelineOf(scenario).defect?.kind === (kind ?? ""));
+  scenario.conditions.shortage === null &&
+  scenario.clusterOutage === null &&
+  (truth === "sound" || timelineOf(scenario).defect?.kind === (kind ?? ""));
 
 export const figures: Readonly<Record<string, Figure>> = {
   reorg_depth: {

@@ -14,9 +14,14 @@ export interface Law {
   holdsFor(outcomes: readonly Outcome[]): boolean;
 }
 
-/** The laws concern recovery on a machine with enough CPU. */
+/** The laws concern recovery on a machine with enough CPU, in a cluster without outages. */
 const scenarios = allScenarios.map(
-  (scenario): Scenario => ({ ...scenario, defect: null, conditions: { ...scenario.conditions, shortage: null } }),
+  (scenario): Scenario => ({
+    ...scenario,
+    defect: null,
+    clusterOutage: null,
+    conditions: { ...scenario.conditions, shortage: null },
+  }),
 );
 
 const recoveryProperties = ["recovery", "catch-up", "participation", "service", "readiness", "leadership", "freshness"];

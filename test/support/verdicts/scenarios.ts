@@ -4,6 +4,7 @@
  */
 import fc from "fast-check";
 import { seededRandom } from "../../../workloads/core/random.ts";
+import { clusterOutages, type DrawnClusterOutage } from "./cluster-outages.ts";
 import { type Conditions, conditions } from "./conditions.ts";
 import { type DrawnDefect, defects } from "./defects.ts";
 import { type Design, designs, logUniform, maxMembers, permutationsOf, shares } from "./designs.ts";
@@ -90,6 +91,7 @@ export interface Scenario {
   readonly defect: DrawnDefect | null;
   /** Only stores use this part. */
   readonly unknownOutcomes: UnknownOutcomes | null;
+  readonly clusterOutage: DrawnClusterOutage | null;
 }
 
 export const numberings = permutationsOf([...Array(maxMembers).keys()]);
@@ -151,6 +153,7 @@ const parts = {
   conditions,
   defect: fc.oneof({ weight: 4, arbitrary: fc.constant(null) }, defects),
   unknownOutcomes,
+  clusterOutage: clusterOutages,
 };
 
 export const scenarios: fc.Arbitrary<Scenario> = fc.record(parts);
@@ -168,5 +171,6 @@ export function drawScenario(seed: number, index: number): Scenario {
     conditions: draw(parts.conditions),
     defect: draw(parts.defect),
     unknownOutcomes: draw(parts.unknownOutcomes),
+    clusterOutage: draw(parts.clusterOutage),
   };
 }

@@ -31,6 +31,8 @@ export interface Outage {
   readonly runsAtMs: number;
   readonly readyAtMs: number;
   readonly syncedAtMs: number;
+  /** The times at which the restarted programs exit, if an outage of DNS makes them do so more than once. */
+  readonly exitsAtMs?: readonly number[];
 }
 
 export interface Damage extends Pick<DrawnDamage, "operation" | "pattern" | "kept" | "periodMs"> {

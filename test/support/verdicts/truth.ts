@@ -23,7 +23,7 @@ export const opinions = {
   late: "Less than 10 s, ten events or one period of undisturbed load follow the onset. Permanent damage needs three events, for votes in regular blocks without the 10 s, and nothing if it precedes the load or outlasts a fault.",
   slow: "The network may need longer than `recover`, but not twice as long, or a member syncs for over 10 s without `recover`.",
   unseen: "By design, a working validator neither proposes nor has its votes in any block.",
-  obscured: "The machine is short of CPU, and the network is not sound.",
+  obscured: "The machine is short of CPU, or DNS or the API server has an outage, and the network is not sound.",
 } as const;
 export type Opinion = keyof typeof opinions;
 
@@ -31,6 +31,7 @@ export type Opinion = keyof typeof opinions;
 export const truths = {
   sound: "The network has no damage, or keeps over nine tenths of a routine duty without a noticeable interruption.",
   busy: "The network is sound, and the machine is short of CPU for a part of the run.",
+  outage: "The network is sound, and DNS or the API server is down for 2 s to 2 min, during or after the load.",
   damaged: "A subject stops for good, keeps less than half of its work, or falls behind without bound.",
   unsafe: "The network loses or contradicts data, or a member panics.",
   diverged: "One member of a store treats writes with an unknown outcome unlike the others.",
@@ -48,6 +49,8 @@ const provenOperation = { events: 100, damagedUpTo: 0.8 };
 const usualSyncMs = 10_000;
 
 export function truthOf(timeline: Timeline): CaseClass {
+  if (timeline.clusterOutage !== null)
+    return timeline.defect === null && truthOfRecovery(timeline) === "sound" ? "outage" : "obscured";
   if (timeline.defect !== null) return timeline.defect.kind === "divergence" ? "diverged" : "unsafe";
   const truth = truthOfRecovery(timeline);
   if (timeline.conditions.shortage === null) return truth;

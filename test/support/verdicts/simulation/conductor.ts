@@ -17,12 +17,15 @@ import {
   restarts,
   type Timeline,
 } from "../timeline.ts";
+import { availableAtMs } from "./cluster-outage.ts";
 import { joinedAtMs, type World } from "./world.ts";
 
 /** The time from the crash of a pod until its replacement exists. */
 const replacementMs = 500;
 /** The time after which a paused container has failed enough readiness probes. */
 const probeFailureMs = 6_000;
+/** The time for which the conductor tries to list the pods at the end of a run. */
+const finalListMs = { hang: 55_000, fail: 5_000 };
 
 /** An exit of a member's program. Its container restarts at once, so the simulation has no outage for it. */
 interface Exit {
@@ -34,9 +37,11 @@ interface Exit {
 function exitsOf(timeline: Timeline): Exit[] {
   const { outages, conditions, defect } = timeline;
   const unresolved = outages
-    .filter((outage) => conditions.exitsUntilResolved && outage.kind === "kill")
-    .flatMap(({ members, runsAtMs }) =>
-      members.map((member) => ({ member, atMs: runsAtMs - 1_000, text: `panic: lookup ${member.pod}: no such host` })),
+    .filter((outage) => conditions.exitsUntilResolved && (outage.kind === "kill" || outage.exitsAtMs !== undefined))
+    .flatMap(({ members, runsAtMs, exitsAtMs = [runsAtMs - 1_000] }) =>
+      members.flatMap((member) =>
+        exitsAtMs.map((atMs) => ({ member, atMs, text: `panic: lookup ${member.pod}: no such host` })),
+      ),
     );
   if (defect?.kind !== "crash" || !canCrash(timeline, defect)) return unresolved;
   return [...unresolved, { member: defect.member, atMs: defect.fromMs, text: "panic: index out of range [-1]" }];
@@ -95,10 +100,15 @@ export class Conductor {
         doneAtMs: atMs,
       })),
       faults,
-      members: { pods },
+      members: { pods, ...(this.#missesFinalList && { problem: "the pods could not be listed" }) },
       logs: {},
       ...(spec.linkAgents && { network: this.#measuredLinks(faults, pods) }),
     };
+  }
+
+  get #missesFinalList(): boolean {
+    const { clusterOutage: outage, nowMs } = this.#world;
+    return outage !== null && this.#world.isDown("api-server") && outage.toMs - nowMs > finalListMs[outage.requests];
   }
 
   /** The last lines of the programs that exited. */
@@ -123,6 +133,11 @@ export class Conductor {
     return atMs != null && atMs <= this.#world.nowMs ? atMs : null;
   }
 
+  /** Returns the time at which the API server reported an event, or null if it has not done so yet. */
+  #reported(atMs: number): number | null {
+    return this.#observed(availableAtMs(this.#world.clusterOutage, "api-server", atMs));
+  }
+
   #faults(): FaultEvidence[] {
     const ofLinks = linkFaultEvidence(this.#spec, this.#times).map((fault) => ({
       ...fault,
@@ -138,16 +153,19 @@ export class Conductor {
   #memberFault(planned: PlannedFault): FaultEvidence {
     const { index, kind, forMs } = planned;
     const outages = this.#world.timeline.outages.filter((_, position) => kind === "upgrade" || position === index);
-    const plannedAtMs = Math.min(...outages.map(({ fromMs }) => fromMs));
+    const actedAtMs = Math.min(...outages.map(({ fromMs }) => fromMs));
+    const isGivenUp = outages.some(({ members }) => members.length === 0);
+    const applied = !isGivenUp && outages.every((outage) => this.#reported(outage.fromMs + outage.forMs) !== null);
     const begun = outages.filter(({ fromMs }) => this.#observed(fromMs) !== null);
     return {
       index,
       kind,
       ...("target" in planned ? { target: planned.target } : { image: images.upgraded }),
       ...(forMs !== undefined && { forMs }),
-      plannedAtMs,
-      actedAtMs: this.#observed(plannedAtMs),
-      applied: outages.every((outage) => this.#observed(outage.fromMs + outage.forMs) !== null),
+      plannedAtMs: Math.min(actedAtMs, measureFromMs + planned.atMs),
+      actedAtMs: isGivenUp ? null : this.#observed(actedAtMs),
+      applied,
+      ...(!applied && { reason: "its pods could not be read or watched" }),
       members: begun.flatMap((outage) => outage.members.map((member) => this.#hit(outage, member))),
       leaderBefore: null,
       leaderAfter: null,
@@ -159,7 +177,8 @@ export class Conductor {
   #hit(outage: Outage, member: Member): FaultEvidence["members"][number] {
     const { kind, fromMs, forMs } = outage;
     const generation = this.#restartsOf(member).filter((earlier) => earlier.fromMs < fromMs).length;
-    const isReplaced = restarts(outage) && this.#observed(fromMs + replacementMs) !== null;
+    const isReplaced = restarts(outage) && this.#reported(fromMs + replacementMs) !== null;
+    const releasedAtMs = availableAtMs(this.#world.clusterOutage, "api-server", fromMs + forMs);
     return {
       pod: member.pod,
       ordinal: member.ordinal,
@@ -170,7 +189,7 @@ export class Conductor {
       readyAtMs: this.#readyAtMs(outage, member),
       ...(kind === "pause" && { paused: true }),
       ...(kind === "kill" && { crashed: true }),
-      ...(kind === "kill" && forMs > 0 && { down: { fromMs, untilMs: this.#observed(fromMs + forMs) } }),
+      ...(kind === "kill" && forMs > 0 && { down: { fromMs, untilMs: this.#observed(releasedAtMs) } }),
     };
   }
 
@@ -194,7 +213,7 @@ export class Conductor {
   #pods(): PodRecord[] {
     return this.#world.timeline.members.flatMap((member) => {
       const replacements = this.#restartsOf(member).filter(
-        ({ fromMs }) => this.#observed(fromMs + replacementMs) !== null,
+        ({ fromMs }) => this.#reported(fromMs + replacementMs) !== null,
       );
       return [undefined, ...replacements].map((origin, generation) => this.#pod(member, generation, origin));
     });
@@ -238,7 +257,8 @@ export class Conductor {
       goneBecause: null,
       ends: this.#exits
         .filter((exit) => exit.member === member && exit.atMs >= seenAtMs && exit.atMs < (goneAtMs ?? nowMs))
-        .map(({ atMs }) => ({ container: "node", atMs, exitCode: 2, reason: "Error" })),
+        .flatMap(({ atMs }) => this.#reported(atMs) ?? [])
+        .map((atMs) => ({ container: "node", atMs, exitCode: 2, reason: "Error" })),
     };
   }
 }

@@ -42,7 +42,7 @@ export async function simulate(timeline: Timeline, folder: string): Promise<{ fa
     throw new Error("the workers did not finish before the deadline of their Job");
   });
 
-  if (defect?.kind === "lost saved data" || (defect?.kind === "crash" && canCrash(timeline, defect)))
+  if (defect?.kind === "lost saved data" || (defect?.kind === "crash" && canCrash(world.timeline, defect)))
     world.at(defect.fromMs, () => world.noteDefect());
 
   const started = [];

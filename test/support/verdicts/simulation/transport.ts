@@ -1,14 +1,16 @@
 /** Carries the driver's requests to simulated members, in place of TCP connections. */
-import type { Dispatcher } from "undici";
+import { type Dispatcher, errors } from "undici";
 import type { Endpoint } from "../../../../schema/run/spec.ts";
 import { sleepUntil } from "../../../../workloads/core/clock.ts";
 import { UnreadableResponseError } from "../../../../workloads/core/connector.ts";
 import type { Connection } from "../../../../workloads/core/http-connection.ts";
-import { type Member, restarts } from "../timeline.ts";
+import { type Member, type Outage, restarts } from "../timeline.ts";
 import type { Program, Response, World } from "./world.ts";
 
 const latencyMs = 2;
+const connectTimeoutMs = 2_000;
 const refused = Object.assign(new Error("connection refused"), { code: "ECONNREFUSED" });
+const unresolved = Object.assign(new Error("getaddrinfo EAI_AGAIN"), { code: "EAI_AGAIN" });
 const reset = new Error("connection reset");
 
 export const endpointOf = ({ ordinal, pod }: Member): Endpoint => ({
@@ -18,13 +20,31 @@ export const endpointOf = ({ ordinal, pod }: Member): Endpoint => ({
   url: `http://${pod}:8080`,
 });
 
+/** Resolves a member's name for a new connection. A lookup that hangs succeeds if DNS returns in time. */
+async function lookUp(world: World, limitMs: number): Promise<void> {
+  const outage = world.clusterOutage;
+  if (outage === null || !world.isDown("dns")) return;
+  if (outage.requests === "fail") throw unresolved;
+  await sleepUntil(world.clock, 1000 * Math.min(outage.toMs, world.nowMs + limitMs));
+  if (world.isDown("dns")) throw new errors.ConnectTimeoutError();
+}
+
+/** Returns true if DNS is down, and a recorder has no connection to the member from before that. */
+function lacksConnection(world: World, member: Member): boolean {
+  const outage = world.clusterOutage;
+  if (outage === null || !world.isDown("dns")) return false;
+  const hasRestarted = (one: Outage) => restarts(one) && one.fromMs <= world.nowMs && one.runsAtMs >= outage.fromMs;
+  return outage.driversReconnect || world.outagesOf(member).some(hasRestarted);
+}
+
 /**
  * Returns a member once it can answer a recorder's query.
  *
- * @throws Error if the member is down, stays paused for `limitMs`, or is syncing
+ * @throws Error if the member's name does not resolve, or if the member is down, stays paused for `limitMs`, or is syncing
  */
 export async function query(world: World, { ordinal }: Endpoint, limitMs: number): Promise<Member> {
   const member = world.member(ordinal);
+  if (lacksConnection(world, member)) await lookUp(world, Math.min(limitMs, connectTimeoutMs));
   const outage = world.stoppedBy(member);
   if (outage !== undefined) {
     if (restarts(outage)) throw refused;
@@ -96,6 +116,7 @@ class SimulatedConnection implements Pick<Connection, "send" | "end"> {
       handler.onResponseStart?.(controller, status, {});
       handler.onResponseData?.(controller, Buffer.from(body));
       handler.onResponseEnd?.(controller, {});
+      if (world.isDown("dns") && world.clusterOutage?.driversReconnect) this.#close();
     });
   }
 
@@ -116,6 +137,7 @@ export function connectionOpener(world: World, program: Program) {
   return async (url: URL, onClose: (connection: SimulatedConnection) => void): Promise<SimulatedConnection> => {
     const member = world.member(Number(url.hostname.split("-").at(-1)));
     await sleepUntil(world.clock, 1000 * (world.nowMs + latencyMs));
+    if (world.isDown("dns")) await lookUp(world, connectTimeoutMs);
     const outage = world.stoppedBy(member);
     if (outage !== undefined && restarts(outage)) throw refused;
     return new SimulatedConnection(world, member, serve, onClose);

@@ -5,6 +5,7 @@ import type { DefectKind } from "../defects.ts";
 import { failsEvent, interruptionsUntil, spread, workedUntilMs } from "../patterns.ts";
 import type { Subject } from "../scenarios.ts";
 import { loadFromMs, type Member, measureFromMs, type Outage, restarts, type Timeline } from "../timeline.ts";
+import { availableAtMs, type ClusterOutage, delayFaults, isolationsOf, placeClusterOutage } from "./cluster-outage.ts";
 
 /** The time at which the workers join the run. */
 export const joinedAtMs = loadFromMs - 1_500;
@@ -46,7 +47,9 @@ export interface Facts {
 /** The clock of a simulation, and the effect of its faults and its damage on each member. */
 export class World {
   readonly clock = new VirtualClock(1000 * joinedAtMs);
+  /** The timeline as it happens, which differs from the planned one during an outage of the cluster. */
   readonly timeline: Timeline;
+  readonly clusterOutage: ClusterOutage | null;
   readonly facts: Facts = {
     hasDefect: false,
     hasDamage: false,
@@ -63,8 +66,10 @@ export class World {
   #randomStreams = 0;
 
   constructor(timeline: Timeline) {
-    const { members, outages } = timeline;
-    this.timeline = timeline;
+    const { members } = timeline;
+    this.clusterOutage = placeClusterOutage(timeline);
+    this.timeline = delayFaults(timeline, this.clusterOutage);
+    const outages = [...this.timeline.outages, ...isolationsOf(timeline, this.clusterOutage)];
     this.#outages = new Map(members.map((member) => [member, outages.filter((one) => one.members.includes(member))]));
   }
 
@@ -127,6 +132,11 @@ export class World {
       if (nowMs > fromMs) seenMs = Math.min(seenMs, fromMs + secondsSinceSync * (nowMs - fromMs));
     }
     return seenMs - member.delayMs;
+  }
+
+  /** Returns true if a service of the cluster does not work now. */
+  isDown(service: ClusterOutage["service"]): boolean {
+    return availableAtMs(this.clusterOutage, service, this.nowMs) > this.nowMs;
   }
 
   /** Returns true if the node has no CPU left at a time. */

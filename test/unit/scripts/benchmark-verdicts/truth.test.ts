@@ -20,6 +20,7 @@ function stuttering(changes: Partial<DrawnDamage> = {}): Scenario {
     conditions: { ...conditions, shortage: null },
     defect: null,
     unknownOutcomes: null,
+    clusterOutage: null,
     design: { ...design, blockMs: 500, intervals: "regular", blocks: "always", pauseMs: 0, closesAtQuorum: false },
     experiment: { ...experiment, measureSeconds: 200, faults: [], upgradeStart: null },
     damage: {
