@@ -10,6 +10,7 @@ import { exitCodes } from "../schema/exit-codes.ts";
 import { drawCases, type JudgedCase, judgeInFolder, type Quotas } from "../test/support/verdicts/cases.ts";
 import { describeTimeline } from "../test/support/verdicts/describe.ts";
 import { isWrong, statesFalseChange } from "../test/support/verdicts/grading.ts";
+import { hasWrongHeadline } from "../test/support/verdicts/headlines.ts";
 import { type Law, laws, propertyOf } from "../test/support/verdicts/laws.ts";
 import { readScenarios, repeatCommand, writeScenarios } from "../test/support/verdicts/scenario-files.ts";
 import { drawScenario } from "../test/support/verdicts/scenarios.ts";
@@ -94,10 +95,11 @@ function progressCounter(textOf: (steps: number, elapsedMs: number) => string): 
   };
 }
 
-/** Returns true for a wrong verdict or caveat, and for a missing verdict where one is expected. */
+/** Returns true for a wrong verdict, caveat or headline, and for a missing verdict where one is expected. */
 const needsReview = (judged: JudgedCase): boolean =>
   isWrong(judged) ||
   statesFalseChange(judged) ||
+  hasWrongHeadline(judged) ||
   (judged.verdict === "invalid" && judged.truth !== "busy" && !isOpinion(judged.truth));
 
 async function measureErrorRates({ seed, count, classes: quotas, jobs, results }: Options): Promise<void> {
@@ -120,7 +122,7 @@ async function measureErrorRates({ seed, count, classes: quotas, jobs, results }
     throw new Error(`the tables lack ${cases.length - judged.length} of the cases, which ended with the errors above.`);
   const wrong = judged.find(needsReview);
   if (wrong === undefined) return;
-  console.log(`${folder} has a file for each case without the right verdict. To repeat one:`);
+  console.log(`${folder} has a file for each case that needs a review. To repeat one:`);
   console.log(repeatCommand(join(folder, `${wrong.id}.json`)));
 }
 
@@ -134,9 +136,11 @@ async function repeat(source: string, results: string): Promise<void> {
     console.log(`Class: ${truth}. ${{ ...truths, ...opinions }[truth]}`);
     await mkdir(results, { recursive: true });
     const folder = await mkdtemp(join(results, `${basename(source, ".json")}-`));
-    const { verdict, reasons, caveats, facts, waitedMs } = await judgeInFolder(scenario, folder);
+    const { verdict, headline, reasons, caveats, facts, waitedMs } = await judgeInFolder(scenario, folder);
     console.log(
-      [`Actual verdict: ${verdict}, ${formatMs(waitedMs)} after the load`, ...reasons, ...caveats].join("\n  "),
+      [`Actual verdict: ${verdict}, ${formatMs(waitedMs)} after the load`, headline, ...reasons, ...caveats].join(
+        "\n  ",
+      ),
     );
     console.log(`Facts: ${JSON.stringify(facts)}`);
     console.log(`Details: npx orrery report ${folder} --results ${dirname(results)}\n`);

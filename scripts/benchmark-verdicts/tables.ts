@@ -14,6 +14,14 @@ import {
   isWrong,
   statesFalseChange,
 } from "../../test/support/verdicts/grading.ts";
+import {
+  culpritOf,
+  failsAsAWhole,
+  hasSoleCause,
+  namesOneMember,
+  namingOf,
+  namings,
+} from "../../test/support/verdicts/headlines.ts";
 import { timelineOf } from "../../test/support/verdicts/timeline.ts";
 import { type CaseClass, classes, opinions, truths } from "../../test/support/verdicts/truth.ts";
 
@@ -85,6 +93,29 @@ function figureTable(cases: Cases): string {
   return markdownTable(["figure", "compared:", "too low:", "too high:", "tolerance:"], rows);
 }
 
+/** Returns a table of whom the headlines name, for the failed runs with exactly one damaged member. */
+function headlineTable(cases: Cases): string {
+  const failed = cases.filter((judged) => namingOf(judged) !== undefined);
+  const undisputed = failed.filter(hasSoleCause);
+  const byKind = Map.groupBy(undisputed, ({ scenario }) => culpritOf(scenario)?.kind ?? "");
+  const rowOf = (group: string, own: Cases = []) => [
+    group,
+    formatCount(own.length),
+    ...namings.map((naming) => shareOf(own, (judged) => namingOf(judged) === naming)),
+  ];
+  return markdownTable(
+    ["headline, by damage of one member", "failed runs:", ...namings.map((naming) => `names ${naming}:`)],
+    [
+      ...[...byKind.keys()].sort().map((kind) => rowOf(kind, byKind.get(kind))),
+      rowOf("all of these", undisputed),
+      rowOf(
+        "matters of opinion, and networks with a second problem",
+        failed.filter((judged) => !hasSoleCause(judged)),
+      ),
+    ],
+  );
+}
+
 /** @param drawn The class of every scenario that was drawn */
 export function renderTables(cases: Cases, drawn: readonly CaseClass[]): string {
   const [sound, damaged] = [withTruth(cases, "sound"), withTruth(cases, "damaged")];
@@ -115,6 +146,8 @@ export function renderTables(cases: Cases, drawn: readonly CaseClass[]): string 
     verdictTable("damaged, by subject", damaged, byDamage("subject")),
     verdictTable("moderate, by subject", withTruth(cases, "moderate"), byDamage("subject")),
     verdictTable("unsafe, by defect", effective, ({ scenario }) => [timelineOf(scenario).defect?.kind ?? ""]),
+    headlineTable(cases),
+    `Headlines that name one member although the whole network is damaged: ${shareOf(cases.filter(failsAsAWhole), namesOneMember)}`,
     figureTable(cases),
     errorTable(cases),
   ].join("\n\n");

@@ -2,6 +2,7 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { conclusion } from "../../../analysis/report/conclusion.ts";
 import { analyseRun } from "../../../analysis/summary.ts";
 import type { Summary, Verdict } from "../../../schema/results/summary.ts";
 import { drawScenario, type Scenario } from "./scenarios.ts";
@@ -19,6 +20,8 @@ export interface Case {
 
 export interface Outcome {
   readonly verdict: Verdict;
+  /** The sentence that follows the verdict in the terminal and in the reports. */
+  readonly headline: string;
   /** The state of each property. */
   readonly states: Readonly<Record<string, string>>;
   /** The reasons for a verdict other than pass, each preceded by the name of its property, metric or check. */
@@ -60,7 +63,17 @@ export async function judgeInFolder(scenario: Scenario, folder: string): Promise
   const { verdict, caveats = [], metrics, durability } = recomputed;
   const detectableWrites = Math.round((durability?.shown_loss ?? 0) * (durability?.acknowledged ?? 0));
   const states = statesOf(recomputed);
-  return { verdict, states, reasons: reasonsOf(recomputed), caveats, metrics, detectableWrites, ...simulated };
+  const headline = conclusion(recomputed);
+  return {
+    verdict,
+    headline,
+    states,
+    reasons: reasonsOf(recomputed),
+    caveats,
+    metrics,
+    detectableWrites,
+    ...simulated,
+  };
 }
 
 export async function judgeScenario(scenario: Scenario): Promise<Outcome> {

@@ -73,6 +73,8 @@ export function describeTimeline(timeline: Timeline): string[] {
   const extent = pattern === "permanent" ? "" : `, keeps a share of ${kept}, period ${formatMs(periodMs)}`;
   return [
     ...lines,
+    ...(damage.hasNewKey ? [`${member.pod} loses its key at its last restart`] : []),
+    ...(damage.missedTurnMs > 0 ? [`Each missed turn halts the chain for ${formatMs(damage.missedTurnMs)}`] : []),
     `Damage from ${timeOf(fromMs)}: ${subject}${ofOperation}${isNetworkWide ? "" : ` (${member.pod})`}, ${pattern}${extent}`,
   ];
 }

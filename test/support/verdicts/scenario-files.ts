@@ -17,7 +17,11 @@ const isCurrent = (shapes: readonly string[]): boolean =>
   shapes.length === Object.keys(samples[0] ?? {}).length && shapes.every((shape) => currentShapes.has(shape));
 
 /** The parts that a file may omit. */
-const defaultParts: Partial<Scenario> = { unknownOutcomes: null, clusterOutage: null };
+const defaultParts: Partial<Scenario> = {
+  unknownOutcomes: null,
+  clusterOutage: null,
+  silence: { missedTurnMs: 0, losesKey: false },
+};
 
 const scenarioSchema = z.preprocess(
   (value) => ({ ...defaultParts, ...Object(value) }),

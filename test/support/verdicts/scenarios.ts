@@ -8,6 +8,7 @@ import { clusterOutages, type DrawnClusterOutage } from "./cluster-outages.ts";
 import { type Conditions, conditions } from "./conditions.ts";
 import { type DrawnDefect, defects } from "./defects.ts";
 import { type Design, designs, logUniform, maxMembers, permutationsOf, shares } from "./designs.ts";
+import { type Silence, silences } from "./silence.ts";
 import { type UnknownOutcomes, unknownOutcomes } from "./unknown-outcomes.ts";
 
 export interface DrawnFault {
@@ -92,6 +93,7 @@ export interface Scenario {
   /** Only stores use this part. */
   readonly unknownOutcomes: UnknownOutcomes | null;
   readonly clusterOutage: DrawnClusterOutage | null;
+  readonly silence: Silence;
 }
 
 export const numberings = permutationsOf([...Array(maxMembers).keys()]);
@@ -154,6 +156,7 @@ const parts = {
   defect: fc.oneof({ weight: 4, arbitrary: fc.constant(null) }, defects),
   unknownOutcomes,
   clusterOutage: clusterOutages,
+  silence: silences,
 };
 
 export const scenarios: fc.Arbitrary<Scenario> = fc.record(parts);
@@ -172,5 +175,6 @@ export function drawScenario(seed: number, index: number): Scenario {
     defect: draw(parts.defect),
     unknownOutcomes: draw(parts.unknownOutcomes),
     clusterOutage: draw(parts.clusterOutage),
+    silence: draw(parts.silence),
   };
 }

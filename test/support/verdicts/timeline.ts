@@ -39,6 +39,10 @@ export interface Damage extends Pick<DrawnDamage, "operation" | "pattern" | "kep
   readonly subject: Subject;
   readonly member: Member;
   readonly fromMs: number;
+  /** The time that the chain loses in addition to the round, whenever the member misses its turn to propose. */
+  readonly missedTurnMs: number;
+  /** True if the member reports another identity from the onset on. */
+  readonly hasNewKey: boolean;
 }
 
 export interface Defect extends Omit<DrawnDefect, "kinds" | "victim" | "onset" | "start" | "crashAfterMs"> {
@@ -80,7 +84,12 @@ export function timelineOf(scenario: Scenario): Timeline {
     experiment.upgradeStart === null ? placeFaults(network) : placeUpgrade(network, experiment.upgradeStart);
   outages.sort((one, other) => one.runsAtMs - other.runsAtMs);
   return defect === null
-    ? { ...network, outages, defect, damage: damage && placeDamage(network, outages, damage) }
+    ? {
+        ...network,
+        outages,
+        defect,
+        damage: damage && withSilence(network, outages, placeDamage(network, outages, damage)),
+      }
     : { ...network, outages, defect: placeDefect(network, outages, defect), damage: null };
 }
 
@@ -172,7 +181,30 @@ function placeDamage({ design, members, loadToMs }: Network, outages: readonly O
     pattern,
     kept: pattern === "permanent" ? 0 : drawn.kept,
     periodMs,
+    missedTurnMs: 0,
+    hasNewKey: false,
   };
+}
+
+/** Adds the effects of silence.ts to the damage of a validator's duties. */
+function withSilence({ design, members, silence }: Network, outages: readonly Outage[], drawn: Damage): Damage {
+  if (!["votes", "proposals", "validator"].includes(drawn.subject)) return drawn;
+  const restart = silence.losesKey ? outages.findLast(restarts) : undefined;
+  const member = restart?.members.find((one) => !isNeededForBlocks(one, members, design));
+  const damage: Damage =
+    restart === undefined || member === undefined
+      ? drawn
+      : {
+          ...drawn,
+          subject: "validator",
+          member,
+          fromMs: restart.runsAtMs,
+          pattern: "permanent",
+          kept: 0,
+          hasNewKey: true,
+        };
+  // Halts would make lighter damage severe.
+  return damage.subject !== "votes" && damage.kept < 0.5 ? { ...damage, missedTurnMs: silence.missedTurnMs } : damage;
 }
 
 function canHave(network: Network, kind: DefectKind): boolean {

@@ -116,7 +116,7 @@ const validatorOf = ({ ordinal }: Member): string => `validator-${ordinal}`;
 function blockReaderOf(world: World, design: ChainDesign, consensus: Consensus): BlockReader {
   const reach = (endpoint: Endpoint) => query(world, endpoint, queryTimeoutMs);
   const { timeline } = world;
-  const { conditions, defect } = timeline;
+  const { conditions, damage, defect } = timeline;
   const branches = new Branches(world, design, consensus);
   const finalAt = (head: number): number =>
     reportsFinal(design) ? (consensus.blocks[head - 1]?.final ?? 0) : head - blocksUntilFinal(design);
@@ -161,11 +161,13 @@ function blockReaderOf(world: World, design: ChainDesign, consensus: Consensus):
       ...(namesValidators && { validators }),
     };
   };
+  const identityOf = (member: Member): string =>
+    damage?.hasNewKey && member === damage.member && world.nowMs >= damage.fromMs ? "new-key" : validatorOf(member);
   return {
     head: (endpoint) => reach(endpoint).then((member) => heightsOf(member).head),
     block: async (endpoint, height) => blockOf(await reach(endpoint), height),
     ...(reportsFinal(design) && { final: (endpoint) => reach(endpoint).then((member) => heightsOf(member).final) }),
     ...(conditions.hasState && { state: async (endpoint, height) => stateOf(await reach(endpoint), height) }),
-    ...(namesValidators && design.reportsIdentity && { validator: (endpoint) => reach(endpoint).then(validatorOf) }),
+    ...(namesValidators && design.reportsIdentity && { validator: (endpoint) => reach(endpoint).then(identityOf) }),
   };
 }

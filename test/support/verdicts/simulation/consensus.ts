@@ -59,7 +59,8 @@ export class Consensus {
     const backOffMs = doublesTimeouts ? nowMs - (this.#quorumLostAtMs ?? nowMs) : 0;
     const factor = intervals === "random" ? Math.min(longestRandomInterval, -Math.log(1 - this.#random.next())) : 1;
     const pauseMs = result === "block" ? this.#pauseAtEpoch(nowMs) : 0;
-    const nextMs = nowMs + Math.max(factor * blockMs, backOffMs) + pauseMs;
+    const timeoutMs = result === "missed turn" ? (this.#world.timeline.damage?.missedTurnMs ?? 0) : 0;
+    const nextMs = nowMs + Math.max(factor * blockMs, backOffMs) + pauseMs + timeoutMs;
     this.#world.at(this.#world.runnableAtMs(nextMs), () => this.#runRound());
   }
 
@@ -75,7 +76,7 @@ export class Consensus {
   }
 
   /** Without a quorum, a chain with immediate finality halts. Other chains grow, but report no new final block. */
-  #propose(atMs: number): "block" | "no block" | "no quorum" {
+  #propose(atMs: number): "block" | "no block" | "missed turn" | "no quorum" {
     const world = this.#world;
     const { finality, closesAtQuorum } = this.#design;
     const seats = this.#seats();
@@ -83,7 +84,8 @@ export class Consensus {
     const present = seats.filter((member) => world.takesPart(member, atMs));
     if (finality === "immediate" && !isQuorum(present)) return "no quorum";
     const proposer = this.#nextProposer(seats);
-    if (!present.includes(proposer) || world.fails("proposals", atMs, proposer)) return "no block";
+    if (!present.includes(proposer)) return "no block";
+    if (world.fails("proposals", atMs, proposer)) return "missed turn";
     const voters = present.filter((member) => !world.fails("votes", atMs, member));
     if (finality === "immediate" && !isQuorum(voters)) return "no block";
     const signers = closesAtQuorum ? voters.filter((_, index) => !isQuorum(voters.slice(0, index))) : voters;

@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import { confidenceBounds, renderTables } from "../../../../scripts/benchmark-verdicts/tables.ts";
 import { drawCases, type JudgedCase, type Quotas } from "../../../support/verdicts/cases.ts";
 import { isWrong } from "../../../support/verdicts/grading.ts";
+import { culpritOf, hasWrongHeadline, namingOf } from "../../../support/verdicts/headlines.ts";
 
 test.each([
   { count: 0, total: 2_000, low: 0, high: 1 - 0.025 ** (1 / 2_000) },
@@ -25,6 +26,7 @@ const judgedAs = (quotas: Quotas, outcome: Partial<JudgedCase>): JudgedCase[] =>
   drawCases(1, quotas).cases.map((one) => ({
     ...one,
     ...{ verdict: "pass", states: {}, reasons: [], caveats: [], metrics: {}, detectableWrites: 0, waitedMs: 3_000 },
+    headline: "",
     facts,
     ...outcome,
   }));
@@ -47,4 +49,25 @@ test.each([
   [{ facts: { ...facts, lostWrites: 10 }, detectableWrites: 10 }, true],
 ])("whether the pass of an unsafe network with %j is wrong: %s", (outcome, expected) => {
   expect(judgedAs({ unsafe: 1 }, outcome).map(isWrong)).toEqual([expected]);
+});
+
+const failed = judgedAs({ damaged: 20 }, { verdict: "fail" });
+
+test.each([
+  ["member-X never caught up", "that member alone", false],
+  ["validator validator-X did not sign enough blocks", "that member alone", false],
+  ["3 writes are missing at members 9 and X", "that member and others", false],
+  ["3 writes are missing at member 9", "only another", true],
+  ["the chain stopped X times", "none", true],
+])("the headline %j names %s of a damaged member X", (text, naming, isWrongHeadline) => {
+  const judged = failed.find(({ scenario }) => culpritOf(scenario)) as JudgedCase;
+  const one = { ...judged, headline: text.replace("X", String(culpritOf(judged.scenario)?.member.ordinal)) };
+  expect([namingOf(one), hasWrongHeadline(one)]).toEqual([naming, isWrongHeadline]);
+  expect(renderTables([one], ["damaged"])).toMatch(/\| all of these \| 1 \|.* 1: 100.0 %/);
+});
+
+test("a headline that names one member is wrong if the whole network is damaged", () => {
+  const judged = failed.find(({ scenario }) => scenario.damage?.subjects[0] === "progress") as JudgedCase;
+  const headlines = ["member-1 never caught up", "the chain halted at height 1"];
+  expect(headlines.map((headline) => hasWrongHeadline({ ...judged, headline }))).toEqual([true, false]);
 });
