@@ -1,7 +1,7 @@
 import { writesNeeded } from "../../schema/workload/key-sample.ts";
 import type { BuiltInChecker } from "../checker.ts";
 
-/** Reads acknowledged writes back from every member after the load and counts those that were lost. */
+/** Reads writes back from every member after the load, counts those that were lost, and compares the members. */
 export const durability: BuiltInChecker = {
   name: "durability",
   title: "Durability",
@@ -20,7 +20,7 @@ export const durability: BuiltInChecker = {
     },
     missing_writes: {
       kind: "count",
-      text: "acknowledged writes that some members had and others lacked",
+      text: "writes that some members had and others lacked, also if they failed or timed out",
       includesWarmup: true,
       keyFigure: { name: "writes missing at some members", hidesZero: true },
     },

@@ -1,10 +1,10 @@
 import type { BuiltInJudgement, Violation } from "../../analysis/checkers/judgement.ts";
 import type { AnalyzedRun } from "../../analysis/checkers/recorded-run.ts";
 import type { MeasuredRun } from "../../analysis/measured-run.ts";
-import type { LostWrite } from "../../schema/results/run-files.ts";
 import { readBackPods } from "../../schema/run/spec.ts";
 import { systemOf } from "../../schema/systems/index.ts";
 import { blindSpotsOf } from "./blind-spots.ts";
+import { differenceOf } from "./judge-comparison.ts";
 import { withIntegrity } from "./judge-integrity.ts";
 import {
   causeTexts,
@@ -39,7 +39,7 @@ function judgeReadBack(run: AnalyzedRun): BuiltInJudgement | undefined {
   const causes = causeTexts(totals);
   const violation = (kind: string, caption: string, isLost: boolean): Violation => {
     const matching = examples.filter((example) => (example.lost ?? true) === isLost);
-    const atMs = lastWriteMs(matching, run);
+    const atMs = lastWriteMs(matching, run, true);
     const proof = {
       caption,
       heads: lostWriteHeads,
@@ -48,11 +48,17 @@ function judgeReadBack(run: AnalyzedRun): BuiltInJudgement | undefined {
     const cause = isLost ? causes.lost : causes.missing;
     return { kind, text: lossText(totals), cause, ...(atMs !== undefined && { atMs }), proof };
   };
+  const difference = differenceOf(totals);
+  const differing = totals.comparison?.differing ?? 0;
+  const differsAtMs = lastWriteMs(totals.comparison?.examples ?? [], run, false);
   return {
-    metrics: { lost_writes: lost, ...(missing !== undefined && { missing_writes: missing }) },
+    metrics: { lost_writes: lost, ...(missing !== undefined && { missing_writes: missing + differing }) },
     violations: [
       ...(lost > 0 ? [violation("lost-writes", "Lost writes", true)] : []),
       ...((missing ?? 0) > 0 ? [violation("different-data", "Missing writes", false)] : []),
+      ...(difference === undefined
+        ? []
+        : [{ kind: "different-data", ...difference, ...(differsAtMs !== undefined && { atMs: differsAtMs }) }]),
     ],
     ...assessment,
     blindSpots: blindSpotsOf(run, totals),
@@ -89,17 +95,22 @@ function applicableProperties({ experiment, spec, workers, objectives }: Measure
 }
 
 /**
- * Returns the time at which the last write to any of these keys was acknowledged. The fault that lost the write
- * occurred soon afterward.
+ * Returns the time at which the last acknowledged, or the last failed, write to any of these keys ended. The fault that
+ * damaged the key occurred around that time.
  */
-function lastWriteMs(examples: readonly LostWrite[], { workers, measureFromMs }: MeasuredRun): number | undefined {
+function lastWriteMs(
+  examples: readonly { readonly key: string }[],
+  { workers, measureFromMs }: MeasuredRun,
+  isAcknowledged: boolean,
+): number | undefined {
   let lastUs = Number.NEGATIVE_INFINITY;
   for (const { events } of workers) {
     const { accesses, completedUs, outcomes, outcome } = events;
     if (accesses === null) continue;
     const keyIndexes = new Set(examples.map(({ key }) => accesses.keys.indexOf(key)));
     accesses.key.forEach((key, row) => {
-      const isWritten = keyIndexes.has(key) && accesses.effect[row] !== -1 && outcomes[outcome[row] ?? -1] === "ok";
+      const isOk = outcomes[outcome[row] ?? -1] === "ok";
+      const isWritten = keyIndexes.has(key) && accesses.effect[row] !== -1 && isOk === isAcknowledged;
       if (key !== -1 && isWritten) lastUs = Math.max(lastUs, completedUs[row] ?? lastUs);
     });
   }

@@ -3,6 +3,7 @@ import type { Endpoint } from "../../schema/run/spec.ts";
 import { type Connector, overruled } from "../../workloads/core/connector.ts";
 import { type Random, shuffled } from "../../workloads/core/random.ts";
 import { isFromEarlierRun } from "../../workloads/core/values.ts";
+import { type KeyAnswers, MemberComparison } from "./member-comparison.ts";
 import { type ExpectedKey, fingerprint, type WriteLog } from "./write-log.ts";
 
 type Durability = NonNullable<WorkerResult["durability"]>;
@@ -58,11 +59,12 @@ const maxMembersWithoutSampling = 100;
 const minSample = { members: 20, keys: 3 };
 
 /** A key and the latest value that each member returned for it. */
-interface KeyCheck {
-  readonly expected: ExpectedKey;
+interface KeyCheck extends KeyAnswers {
   /** The members to query first. */
   readonly members: KeyReader["members"];
   found: ReadonlyMap<number | null, Value>;
+  answered: ReadonlySet<number | null>;
+  readAt: number;
   /** The reason why no member has returned a value. Undefined until a member is queried. */
   problem: string | undefined;
 }
@@ -74,14 +76,24 @@ const expectedEarlier = ([key, value]: readonly [string, string]): ExpectedKey =
   isEarlier: true,
 });
 
-const isExpected = ({ possible }: ExpectedKey, value: Value): boolean =>
+const wasWritten = ({ possible }: ExpectedKey, value: Value): boolean =>
   value === overruled || possible.has(fingerprint(value));
 
+const isExpected = (expected: ExpectedKey, value: Value): boolean =>
+  expected.isUnacknowledged ?? wasWritten(expected, value);
+
+/** Alternates between the two lists, so that a slow network still answers for some keys of each. No key is listed twice. */
+function interleave(acknowledged: readonly ExpectedKey[], uncertain: readonly ExpectedKey[]): ExpectedKey[] {
+  const length = Math.max(acknowledged.length, uncertain.length);
+  const all = Array.from({ length }, (_, index) => [acknowledged[index] ?? [], uncertain[index] ?? []]).flat(2);
+  return [...new Map(all.map((expected) => [expected.key, expected])).values()];
+}
+
 /**
- * Reads written keys back and compares them with the expected values. Each key is read from every member, or from a
- * rotating sample of members in a large network. Keys that a member lacks or fails to return are reread until all
- * responding members have them or time runs out. Keys that no member returns count as unread and do not affect the
- * result. Keys that were not reached in time are omitted.
+ * Reads written keys back, and compares the members' values with the expected ones and with each other. Each key is
+ * read from every member, or from a rotating sample of members in a large network. A key is reread until all responding
+ * members have the same allowed value or time runs out. Keys that no member returns count as unread and do not affect
+ * the result. Keys that were not reached in time are omitted.
  *
  * @returns the result, and the reasons why keys could not be read
  */
@@ -90,44 +102,61 @@ export async function checkDurability(
   reader: KeyReader,
   options: ReadBackOptions,
 ): Promise<{ result: Durability; reasons: string[] }> {
-  const keys = [...Array.from(options.earlierWrites ?? [], expectedEarlier), ...log.selectKeys(options.random)];
   const memberCount = reader.members.length;
-  const needed = Math.max(minSample.members, Math.ceil((minSample.keys * memberCount) / keys.length));
-  const perKey = memberCount <= maxMembersWithoutSampling ? memberCount : Math.min(memberCount, needed);
-  const order = perKey < memberCount ? shuffled(reader.members, options.random) : reader.members;
-  const checks = keys.map((expected, index): KeyCheck => {
-    const members = Array.from({ length: perKey }, (_, place) => order[(index * perKey + place) % memberCount] ?? null);
-    return { expected, members, found: new Map(), problem: undefined };
-  });
+  const sample = log.selectKeys(options.random);
+  const comparison = new MemberComparison(memberCount > 1 ? log.uncertain() : [], options.random);
+  const earlier = Array.from(options.earlierWrites ?? [], expectedEarlier);
+  const checks = assignMembers([...earlier, ...interleave(sample, comparison.keys)], reader, options.random);
+  const perKey = checks[0]?.members.length ?? memberCount;
+  const compared = new Set<string>();
   let open: readonly KeyCheck[] = checks;
   for (let round = 0; open.length > 0 && options.timePassed() < 1; round += 1) {
     if (round > 0) await options.pause();
     const until = round === 0 ? firstRoundShare : 1;
-    await readKeys(open, reader, () => options.timePassed() < until);
+    await readKeys(open, reader, options.timePassed, until);
     for (const member of options.unconfirmed ?? []) discardIfUnsupported(checks, member);
     const responding = new Set(checks.flatMap(({ found }) => [...found.keys()]));
     const lacksAnswer = ({ members, found }: KeyCheck) =>
       found.size === 0 || members.some((member) => responding.has(member) && !found.has(member));
-    open = open.filter((check) => lacksAnswer(check) || mismatches(check).length > 0);
+    for (const check of open) if (check.found.size > 1 && !lacksAnswer(check)) compared.add(check.expected.key);
+    open = open.filter((check) => comparison.observe(check) || lacksAnswer(check) || mismatches(check).length > 0);
   }
-  const problems = checks.flatMap(({ found, problem }) => (found.size === 0 && problem !== undefined ? [problem] : []));
-  const read = checks.filter(({ found }) => found.size > 0);
+  const owed = checks.filter(({ expected }) => !expected.isUnacknowledged);
+  const problems = owed.flatMap(({ found, problem }) => (found.size === 0 && problem !== undefined ? [problem] : []));
+  const read = owed.filter(({ found }) => found.size > 0);
+  const allowed = checks.filter((check) => mismatches(check).length === 0);
+  const differences = comparison.result(allowed, compared);
   return {
     result: {
       ...log.acknowledged,
       keysUnread: problems.length,
       ...resultOf(read, reader, options.run),
       ...(perKey < memberCount && { membersPerKey: perKey }),
+      ...(differences !== undefined && { comparison: differences }),
     },
     reasons: [...new Set(problems)].slice(0, maxExamples),
   };
+}
+
+function assignMembers(keys: readonly ExpectedKey[], { members: all }: KeyReader, random: Random): KeyCheck[] {
+  const owed = keys.filter(({ isUnacknowledged }) => !isUnacknowledged).length;
+  const needed = Math.max(minSample.members, Math.ceil((minSample.keys * all.length) / owed));
+  const perKey = all.length <= maxMembersWithoutSampling ? all.length : Math.min(all.length, needed);
+  const order = perKey < all.length ? shuffled(all, random) : all;
+  // The keys with acknowledged writes rotate separately, so that they reach every member.
+  const turns = { owed: 0, others: 0 };
+  return keys.map((expected) => {
+    const turn = turns[expected.isUnacknowledged ? "others" : "owed"]++;
+    const members = Array.from({ length: perKey }, (_, place) => order[(turn * perKey + place) % all.length] ?? null);
+    return { expected, members, found: new Map(), answered: new Set(), readAt: 0, problem: undefined };
+  });
 }
 
 /** A program that does not know a path answers 404 for every key, which must not count as lost writes. */
 function discardIfUnsupported(checks: readonly KeyCheck[], member: number): void {
   const hasValue = ({ expected, found }: KeyCheck): boolean => {
     const value = found.get(member);
-    return value != null && isExpected(expected, value);
+    return value != null && wasWritten(expected, value);
   };
   if (checks.some(hasValue)) return;
   for (const check of checks) check.found = new Map([...check.found].filter(([other]) => other !== member));
@@ -197,10 +226,21 @@ function exampleOf(check: KeyCheck, run: string): Example {
   };
 }
 
-async function readKeys(checks: readonly KeyCheck[], reader: KeyReader, timeLeft: () => boolean): Promise<void> {
-  const failures = new Map<number | null, number>();
+async function readKeys(
+  checks: readonly KeyCheck[],
+  reader: KeyReader,
+  timePassed: () => number,
+  until: number,
+): Promise<void> {
+  // Some stores answer a read of an absent key with an error, which must not keep the other keys from being read.
+  const consecutiveFailures = { owed: new Map<number | null, number>(), others: new Map<number | null, number>() };
   /** Reads a key from one member into `found`. Returns the error message if the read failed. */
-  const query = async (key: string, member: number | null, found: Map<number | null, Value>) => {
+  const query = async (
+    { key, isUnacknowledged }: ExpectedKey,
+    member: number | null,
+    found: Map<number | null, Value>,
+  ) => {
+    const failures = consecutiveFailures[isUnacknowledged ? "others" : "owed"];
     const failed = failures.get(member) ?? 0;
     if (failed >= maxConsecutiveFailures) return "members do not answer";
     try {
@@ -214,22 +254,25 @@ async function readKeys(checks: readonly KeyCheck[], reader: KeyReader, timeLeft
   };
   const remaining = checks.values();
   const work = async (): Promise<void> => {
-    while (timeLeft()) {
+    while (timePassed() < until) {
       const { value: check, done } = remaining.next();
       if (done) return;
+      const latest = new Map<number | null, Value>();
       // Earlier results are kept: a member that lacked the write and no longer responds has not been shown to have
       // caught up.
-      const found = new Map(check.found);
+      const allFound = () => new Map([...check.found, ...latest]);
       const queryAll = (members: KeyReader["members"]) =>
-        Promise.all(members.map((member) => query(check.expected.key, member, found)));
-      const queried = new Set([...check.members, ...mismatches(check).map(([member]) => member)]);
+        Promise.all(members.map((member) => query(check.expected, member, latest)));
+      const queried = new Set([...check.members, ...check.found.keys()]);
       const problems = await queryAll([...queried]);
       // A sample of members cannot prove that a write is lost, so the other members are queried until one has it.
-      const isFound = () => mismatches({ ...check, found }).length < found.size;
+      const isFound = () => [...allFound().values()].some((value) => isExpected(check.expected, value));
       const others = isFound() ? [] : reader.members.filter((member) => !queried.has(member));
       while (others.length > 0 && !isFound()) await queryAll(others.splice(0, check.members.length));
       check.problem = problems.find((problem) => problem !== undefined);
-      check.found = found;
+      check.found = allFound();
+      check.answered = new Set(latest.keys());
+      check.readAt = timePassed();
     }
   };
   const concurrency = Math.max(1, Math.floor(maxConcurrentRequests / (checks[0]?.members.length ?? 1)));

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { log } from "../../nodes/shared/log.ts";
 import type { WorkerResult } from "../../schema/results/run-files.ts";
-import { membersWithoutReads, readBackPods } from "../../schema/run/spec.ts";
-import { readBackLimitMs } from "../../schema/run/time-limits.ts";
+import { membersWithoutReads, type RunSpec, readBackPods } from "../../schema/run/spec.ts";
+import { memberRecoveryMs, readBackLimitMs } from "../../schema/run/time-limits.ts";
 import { seededRandom } from "../../workloads/core/random.ts";
 import type { BuiltInRecorder, DriverWorker } from "../../workloads/core/recorder.ts";
 import { ForeignValues } from "./foreign-values.ts";
@@ -12,8 +12,19 @@ import { WriteLog } from "./write-log.ts";
 /** The read-back time limit if the run is stopped early. A worker whose pod is being deleted has only 30 s in total. */
 const stoppedLimitMs = 5_000;
 
+/** Returns true if a planned fault, or the recovery from it, may cover a time since the start of the load. */
+function mayBeDuringFault({ faults, phases }: RunSpec, elapsedMs: number): boolean {
+  const measuredMs = elapsedMs - phases.warmupMs;
+  return faults.some((fault) => {
+    const forMs = "forMs" in fault ? (fault.forMs ?? 0) : 0;
+    return (
+      (fault.when !== undefined || measuredMs >= fault.atMs) && measuredMs <= fault.atMs + forMs + memberRecoveryMs
+    );
+  });
+}
+
 /** Logs the writes of one worker and reads them back. Returns undefined if the connector cannot read keys back. */
-export function record({ spec, index, connector, stop, hung }: DriverWorker): BuiltInRecorder | undefined {
+export function record({ spec, index, connector, startUs = 0, stop, hung }: DriverWorker): BuiltInRecorder | undefined {
   const reader = createKeyReader(connector, readBackPods(spec));
   if (reader === undefined) return undefined;
   const writes = new WriteLog();
@@ -21,7 +32,7 @@ export function record({ spec, index, connector, stop, hung }: DriverWorker): Bu
   let durability: WorkerResult["durability"] = null;
   return {
     completed: (operation) => {
-      writes.completed(operation);
+      writes.completed(operation, mayBeDuringFault(spec, (operation.completedUs - startUs) / 1000));
       foreignValues.completed(operation);
     },
     afterLoad: async (extraMs = 0) => {

@@ -1,13 +1,13 @@
 import { formatCount, formatMembersAndOthers, formatNames, formatRatio, plural } from "../../analysis/report/format.ts";
-import type { LostWrite } from "../../schema/results/run-files.ts";
+import type { LostWrite } from "../../schema/results/read-back.ts";
 import type { Summary } from "../../schema/results/summary.ts";
 
-type DurabilitySummary = NonNullable<Summary["durability"]>;
+export type DurabilitySummary = NonNullable<Summary["durability"]>;
 
 /**
  * Formats a fraction as a percentage, such as `2 %` or `0.3 %`. It rounds up so that sensitivity is never overstated.
  */
-function formatPercentRoundedUp(share: number): string {
+export function formatPercentRoundedUp(share: number): string {
   const percent = share * 100;
   return formatRatio((percent >= 1 ? Math.ceil(percent) : Math.ceil(percent * 10) / 10) / 100);
 }
@@ -79,10 +79,12 @@ export function durabilityEvidenceText(totals: DurabilitySummary): string {
  * at 20 of 200 members`.
  */
 export function convergenceEvidenceText({
-  keys_checked: read,
+  keys_checked: checked,
   members_per_key: perKey,
   members = [],
+  comparison,
 }: DurabilitySummary): string {
+  const read = checked + (comparison?.unacknowledged ?? 0);
   const keys = `${plural(read, "key")} ${read === 1 ? "was" : "were"}`;
   const answering = members.filter((member) => member.keys > 0);
   const others = answering.filter(({ pod }) => pod !== undefined).length;
@@ -131,7 +133,7 @@ export function membersText(all: readonly number[], known: DurabilitySummary["me
 }
 
 /** Truncates a value for display. Its prefix is enough to identify the write. */
-const truncateValue = (value: string): string => (value.length > 32 ? `${value.slice(0, 31)}…` : value);
+export const truncateValue = (value: string): string => (value.length > 32 ? `${value.slice(0, 31)}…` : value);
 
 /** Returns the table cells for a lost or missing write, in the order of {@link lostWriteHeads}. */
 export const lostWriteCells = (

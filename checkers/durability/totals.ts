@@ -1,5 +1,6 @@
 import type { WorkerData } from "../../analysis/results/read-run.ts";
 import { isGroupPod } from "../../schema/network/groups.ts";
+import type { Comparison } from "../../schema/results/read-back.ts";
 import type { Summary } from "../../schema/results/summary.ts";
 import type { Endpoint } from "../../schema/run/spec.ts";
 import { detectableLoss } from "../../schema/workload/key-sample.ts";
@@ -20,6 +21,7 @@ export function durabilityOf(
   const acknowledged = total((result) => result.acknowledged);
   const examples = results.flatMap((result) => result.examples);
   const samples = results.flatMap(({ membersPerKey }) => membersPerKey ?? []);
+  const comparisons = results.flatMap(({ comparison }) => comparison ?? []);
   const keys = total((result) => result.keysChecked);
   const writes = total(({ sample }) => (sample?.writes ?? 0) + (sample?.deletes ?? 0));
   return {
@@ -47,8 +49,21 @@ export function durabilityOf(
     }),
     ...(samples.length > 0 && { members_per_key: Math.min(...samples) }),
     ...(examples.length > 0 && { examples }),
+    ...(comparisons.length > 0 && { comparison: comparisons.reduce(addComparisons) }),
   };
 }
+
+const addComparisons = (one: Comparison, other: Comparison): Comparison => ({
+  samples: one.samples.map(({ keys, compared }, index) => ({
+    keys: keys + (other.samples[index]?.keys ?? 0),
+    compared: compared + (other.samples[index]?.compared ?? 0),
+  })),
+  unacknowledged: one.unacknowledged + other.unacknowledged,
+  differing: one.differing + other.differing,
+  unsettled: one.unsettled + other.unsettled,
+  outliers: [...new Set([...one.outliers, ...other.outliers])],
+  examples: [...one.examples, ...other.examples],
+});
 
 /** Returns the number of acknowledged writes of each kind, and how many of them the sample has. */
 export function samplesByKind(workers: readonly Pick<WorkerData, "result">[]) {

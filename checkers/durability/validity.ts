@@ -4,6 +4,7 @@ import { formatCount, plural } from "../../analysis/report/format.ts";
 import { effectOf } from "../../analysis/results/events.ts";
 import type { WorkerData } from "../../analysis/results/read-run.ts";
 import { detectableLoss } from "../../schema/workload/key-sample.ts";
+import { comparedText, unsettledGaps } from "./judge-comparison.ts";
 import { countRevealingKeys } from "./revealing-keys.ts";
 import { findSilentMembers } from "./silent-members.ts";
 import { convergenceEvidenceText, detectableLossText, durabilityEvidenceText, membersText } from "./text.ts";
@@ -108,12 +109,14 @@ function lossEvidence(run: MeasuredRun, totals: Totals): Evidence {
 
 function convergenceEvidence(run: MeasuredRun, totals: Totals): Evidence {
   if (totals.missing === undefined) return { notChecked: "writes were not read back from each member" };
+  const unsettled = unsettledGaps(run, totals);
+  if (unsettled.length > 0) return { unknown: unsettled };
   const isRequired = hasObjective(run, "missing_writes");
   const unknown = isRequired ? sampleSizeGaps(run, totals) : [];
   const { silent, unexplained } = findSilentMembers(run, totals);
   if (silent.length === 0 && (totals.members ?? []).filter(({ keys }) => keys > 0).length < 2)
     return { notChecked: "only one pod could be read" };
-  if (silent.length === 0) return { held: convergenceEvidenceText(totals), unknown };
+  if (silent.length === 0) return { held: convergenceEvidenceText(totals) + comparedText(totals), unknown };
   const text = `${membersText(silent, totals.members)} answered for few or no keys, so missing writes cannot be detected there.`;
   if (isRequired) return { unknown: [...unknown, { text, fix: fixes.serve }] };
   if (unexplained.length === 0) return { notChecked: text };

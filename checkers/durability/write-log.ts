@@ -63,9 +63,18 @@ export interface ExpectedKey {
   readonly shows: { readonly writes: number; readonly deletes: number; readonly updates?: number };
   /** True if an earlier run wrote the key. */
   readonly isEarlier?: true;
+  /** True if no write to the key was acknowledged. It may then also have any value from before the run. */
+  readonly isUnacknowledged?: true;
 }
 
-type WriteTraits = Pick<WriteEffect, "sampled" | "cumulative" | "isNearFault">;
+/** A key that may have several values, because a write to it failed or overlapped another one. */
+export interface UncertainKey extends ExpectedKey {
+  readonly isDuringFault: boolean;
+}
+
+interface WriteTraits extends Pick<WriteEffect, "sampled" | "cumulative" | "isNearFault"> {
+  readonly isDuringFault?: boolean;
+}
 
 interface WrittenKey extends WriteTraits {
   /** The writes that may still determine the final value. */
@@ -92,15 +101,15 @@ export class WriteLog {
   }
 
   /** Records a completed operation if it was a write. */
-  completed({ outcome, sentUs, completedUs }: Completed): void {
+  completed({ outcome, sentUs, completedUs }: Completed, isDuringFault = false): void {
     if (outcome.write === undefined) return;
     const { key, value, lingering, ...traits } = outcome.write;
     const acknowledgedUs = outcome.ok ? completedUs : Number.POSITIVE_INFINITY;
     const settledUs = outcome.ok && !lingering ? completedUs : Number.POSITIVE_INFINITY;
-    this.add(key, { value, startUs: sentUs, acknowledgedUs, settledUs }, traits);
+    this.add(key, { value, startUs: sentUs, acknowledgedUs, settledUs }, { ...traits, isDuringFault });
   }
 
-  add(key: string, write: Write, { sampled, cumulative, isNearFault }: WriteTraits = {}): void {
+  add(key: string, write: Write, { sampled, cumulative, isNearFault, isDuringFault }: WriteTraits = {}): void {
     const known = this.#keys.get(key) ?? unwritten;
     const counts = isAcknowledged(write);
     const isUpdated = known.writes.some((earlier) => earlier.value !== null && isAcknowledged(earlier));
@@ -109,6 +118,7 @@ export class WriteLog {
       ...(sampled !== undefined && { sampled }),
       ...(cumulative && { cumulative }),
       ...(isNearFault && { isNearFault }),
+      ...((isDuringFault || known.isDuringFault) && { isDuringFault: true }),
       writes: possiblyFinal([...known.writes, { ...write, value: fingerprint(write.value) }]),
       tried: known.tried + 1,
       acknowledged: known.acknowledged + (counts ? 1 : 0),
@@ -124,6 +134,15 @@ export class WriteLog {
       if (possible !== undefined) {
         yield { key, possible, shows: detectableWritesOf(written, possible) };
       }
+    }
+  }
+
+  *uncertain(): Generator<UncertainKey> {
+    for (const [key, { writes, acknowledged, isDuringFault = false }] of this.#keys) {
+      const possible = new Set(writes.map(({ value }) => value));
+      if (acknowledged > 0 && possible.size === 1) continue;
+      const shows = { writes: 0, deletes: 0 };
+      yield { key, possible, shows, isDuringFault, ...(acknowledged === 0 && { isUnacknowledged: true }) };
     }
   }
 

@@ -7,6 +7,7 @@ import { connectorExceptionSchema } from "./connector-exceptions.ts";
 import { connectorReportSchema } from "./connector-program.ts";
 import { failureGroupSchema } from "./failures.ts";
 import { memorySeriesSchema } from "./memory.ts";
+import { readBackResultSchema } from "./read-back.ts";
 import { replayEvidenceSchema } from "./replay.ts";
 
 /**
@@ -168,29 +169,6 @@ export type Measurement = z.output<typeof measurementSchema>;
 /** Measurements keyed by metric name. */
 export type Measurements = Readonly<Record<string, Measurement>>;
 
-/** A key that lacked its last acknowledged write when it was read back. */
-export const lostWriteSchema = z.strictObject({
-  key: z.string(),
-  /** The values that would have been correct. */
-  expected: z.array(z.string()),
-  /** The value that was read, or null if the key was absent. */
-  found: z.string().nullable(),
-  /** True if the value that was read came from an earlier run. */
-  earlierRun: z.literal(true).optional(),
-  /** The ordinals of the members that lacked the write. Not set if members cannot be queried individually. */
-  members: z.array(z.int()).optional(),
-  /** True if no responding member had the write. Absent in older results, in which this was always the case. */
-  lost: z.boolean().optional(),
-});
-export type LostWrite = z.output<typeof lostWriteSchema>;
-
-/** The keys of earlier runs that were read back. Their losses also count in the totals of lost and missing writes. */
-export const earlierWritesSchema = z.strictObject({
-  keys: z.int().min(1),
-  lost: z.int().min(0),
-  missing: z.int().min(0),
-});
-
 const cpuSupplySchema = z.array(
   z.strictObject({
     /** The offset from the shared start time. */
@@ -286,50 +264,7 @@ export const workerResultSchema = z.strictObject({
   /** The connector can read writes back, so a `durability` of null means that the read-back failed. Absent in older results. */
   readsBack: z.literal(true).optional(),
   /** Acknowledged writes read back after the load stopped. */
-  durability: z
-    .strictObject({
-      /** The number of acknowledged writes, including deletes. */
-      acknowledged: z.int().min(0),
-      /** Absent in older results, as are `sample` and all per-member fields. */
-      acknowledgedDeletes: z.int().min(0).optional(),
-      /** The number of acknowledged writes that replaced a value of this run. Absent in older results. */
-      acknowledgedUpdates: z.int().min(0).optional(),
-      /** Keys whose final value was read and compared. */
-      keysChecked: z.int().min(0),
-      /** The number of keys that could not be read back. They provide no evidence. */
-      keysUnread: z.int().min(0),
-      /** The number of keys whose last write was missing from every responding member. */
-      lost: z.int().min(0),
-      /**
-       * The number of keys whose last write reached some members but never reached others. Absent if members cannot be
-       * queried individually.
-       */
-      missing: z.int().min(0).optional(),
-      earlier: earlierWritesSchema.optional(),
-      /**
-       * The number of acknowledged writes and deletes whose loss would have been detected. All writes of one kind had the
-       * same chance of being sampled. `updates` is a part of `writes`, and is absent in older results.
-       */
-      sample: z
-        .strictObject({ writes: z.int().min(0), updates: z.int().min(0).optional(), deletes: z.int().min(0) })
-        .optional(),
-      /**
-       * For each queried member: the number of keys that it responded for, and the number whose last write it lacked.
-       */
-      members: z
-        .array(z.strictObject({ ordinal: z.int().min(0), keys: z.int().min(0), lacks: z.int().min(0) }))
-        .optional(),
-      /** The number of members that each key was read from; absent if it was read from all. */
-      membersPerKey: z.int().min(1).optional(),
-      /**
-       * The number of keys whose last acknowledged write the system discarded through conflict resolution. Absent if
-       * zero.
-       */
-      overruled: z.int().min(0).optional(),
-      examples: z.array(lostWriteSchema),
-    })
-    .nullable()
-    .default(null),
+  durability: readBackResultSchema.nullable().default(null),
   /** The observations of checkers, by checker name. */
   observations: z.record(z.string(), z.json()).optional(),
   /** Absent if replication was not tracked. */

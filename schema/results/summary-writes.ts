@@ -1,7 +1,7 @@
 /** The sections of summary.json about the durability, linearizability and replication of writes. */
 import { z } from "zod";
 import { percentilesMs, replicationPercentilesMs } from "./percentiles.ts";
-import { earlierWritesSchema, lostWriteSchema } from "./run-files.ts";
+import { comparisonSchema, earlierWritesSchema, lostWriteSchema } from "./read-back.ts";
 
 export const durabilitySummarySchema = z.strictObject({
   acknowledged: z.int(),
@@ -30,6 +30,7 @@ export const durabilitySummarySchema = z.strictObject({
   members_per_key: z.int().optional(),
   /** Some of the lost and missing writes. */
   examples: z.array(lostWriteSchema).optional(),
+  comparison: comparisonSchema.optional(),
 });
 
 export const historySummarySchema = z.strictObject({
