@@ -1,6 +1,7 @@
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { EnvironmentError, messageOf } from "../schema/errors.ts";
+import { finalErrorIn } from "../toolchain/exec.ts";
 import type { OrreryHome } from "../toolchain/home.ts";
 import { runTask, silentProgress, type WorkOptions } from "../toolchain/progress.ts";
 import type { ImageArchive } from "./archive.ts";
@@ -88,7 +89,7 @@ export async function pullImage<Result>(
       const id = (await command(["pull", "--quiet", `--tls-verify=${!isLocal}`, `docker://${name}`])).trim();
       await command(["push", "--quiet", id, `docker-archive:${archive}:${archived}`]);
     } catch (error) {
-      const reason = messageOf(error).trim().split("\n").at(-1) ?? ""; // The earlier lines only report retries.
+      const reason = finalErrorIn(messageOf(error));
       progress.fail(task, reason);
       throw new EnvironmentError(
         `The image ${reference} cannot be pulled: ${reason}`,

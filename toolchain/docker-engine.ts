@@ -1,7 +1,15 @@
 import { createWriteStream } from "node:fs";
 import { z } from "zod";
 import { EnvironmentError, messageOf } from "../schema/errors.ts";
-import { type ExecOptions, type ExecResult, exec, missingProgramHandler, tail, tryParseJson } from "./exec.ts";
+import {
+  type ExecOptions,
+  type ExecResult,
+  exec,
+  finalErrorIn,
+  missingProgramHandler,
+  tail,
+  tryParseJson,
+} from "./exec.ts";
 import { silentProgress, type WorkOptions } from "./progress.ts";
 
 /** The version and resources of a Docker engine. */
@@ -105,5 +113,6 @@ export function dockerEngineError(message: string): EnvironmentError {
   );
 }
 
-/** Returns the last line of docker's output, for use in an error message. */
-export const lastLine = (result: ExecResult): string => tail(result, 1).replace(/\.$/, "");
+/** Returns the last error in docker's output as one line, for use in an error message. */
+export const lastLine = (result: ExecResult): string =>
+  finalErrorIn(tail(result, Number.POSITIVE_INFINITY)).replace(/\.$/, "");

@@ -124,6 +124,27 @@ export function tail(result: ExecResult, lines = 4): string {
   return text.trim().split("\n").slice(-lines).join("\n") || `it exited with ${result.code} and no output`;
 }
 
+const maxErrorLength = 600;
+
+/**
+ * Returns the last error in the output of buildah or Docker as one line. Earlier lines only report progress and retries. The error
+ * has several lines if it quotes a response, such as the HTML page of a proxy.
+ */
+export function finalErrorIn(output: string): string {
+  const lines = output.trim().split("\n");
+  const start = lines.findLastIndex((line) => /^(Error: |Error response from daemon: )/.test(line));
+  const text = lines
+    .slice(start) // Without such a line, this is the last line.
+    .join(" ")
+    .replace(
+      /<(style|script)\b.*?<\/\1>|<(!doctype|\/?(html|head|title|meta|link|body|center|div|span|h[1-6r]|br|p|a))\b[^<>]*>/gi,
+      " ",
+    )
+    .replace(/\s+/g, " ")
+    .trim();
+  return text.length > maxErrorLength ? `${text.slice(0, maxErrorLength)}…` : text;
+}
+
 /** Parses a program's output as JSON. Returns undefined for other output, such as a plain-text error. */
 export function tryParseJson(text: string): unknown {
   try {
