@@ -36,6 +36,8 @@ export function fieldAdvice(
     const empty = acceptsPlainText(nodes) ? [{ [path]: new SuggestedValue("", '"" for an empty string') }] : values;
     return { rule: "it is empty.", fix: [...empty, ...leaveOut] };
   }
+  if (input === false && nodes.length > 0 && nodes.every((node) => node.const === true) && leaveOut.length > 0)
+    return { rule: "false is the default, and only true can be written.", fix: leaveOut };
   const isTemplate = issue.code === "custom" && issue.params !== undefined; // Templates may contain shell variables.
   if (!isTemplate && typeof input === "string" && /\$(\{\w+\}|[a-z_]\w*)/i.test(input)) {
     const rule = `${describeValue(input)} contains a variable, but variables are not expanded.`;

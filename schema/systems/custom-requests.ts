@@ -160,7 +160,7 @@ export const operationSchema = z
       description: "Expression that is true if the response means that the key has no value. Default: status 404.",
     }),
     mayBeStale: z
-      .literal(true)
+      .boolean()
       .optional()
       .meta({ description: "Allow stale reads: the operation does not guarantee the latest value." }),
   })
@@ -178,7 +178,7 @@ export const operationSchema = z
     for (const name of needed.filter((one) => !usesVariable(written, one)))
       add(`a request that ${effects[0]} must contain {${name}}`);
     for (const name of ["absent", "mayBeStale"] as const) {
-      if (written[name] !== undefined && written.reads === undefined) add(`${name} is for operations that read`);
+      if (written[name] && written.reads === undefined) add(`${name} is for operations that read`);
     }
   })
   .meta({

@@ -154,7 +154,7 @@ export const custom = defineSystem({
       );
     const writes = names(({ writes, deletes }) => writes ?? deletes);
     const reads = names(({ reads }) => reads !== undefined);
-    const latest = names(({ reads, mayBeStale }) => reads !== undefined && mayBeStale === undefined);
+    const latest = names(({ reads, mayBeStale }) => reads !== undefined && mayBeStale !== true);
     const signed = presetOperationsIn(section);
     const { preset: name, state, archive, replay } = (chain ?? {}) as Partial<NonNullable<Section["chain"]>>;
     const preset = presetNamed(name);

@@ -168,7 +168,7 @@ const receives = (endpoint: Endpoint, { to }: Pick<Operation, "to">): boolean =>
 
 /** Returns whether an operation is a read that must return the latest value. */
 const isLinearizableRead = (operation: Operation | undefined): boolean =>
-  operation?.reads !== undefined && operation.mayBeStale === undefined;
+  operation?.reads !== undefined && operation.mayBeStale !== true;
 
 /**
  * Returns the request that detects when a member serves an operation again. It is a request that the experiment

@@ -204,6 +204,11 @@ workload:
       /name: 7 is not a text\. Write something like kv/,
     ],
     ["an empty name", valid.replace("name: kv", "name:"), /name: it is empty\. Write something like kv\.$/],
+    [
+      "false for a field that accepts only true",
+      `${valid}faults: [{at: 1s, for: 5s, kind: disk, sync: fails, hangs: false, target: {role: leader}}]\n`,
+      /hangs: false is the default, and only true can be written\. Leave it out/,
+    ],
     ["yes as a boolean", `${valid}observe: {prometheus: yes}\n`, /"yes" is not true or false\. Write true/],
     [
       "a list whose entries are all commented out",

@@ -349,6 +349,13 @@ test.each([
 });
 
 test.each([
+  [false, "read"],
+  [true, "staleRead"],
+])("the result of a read with `mayBeStale: %s` is recorded as %s", async (mayBeStale, field) => {
+  expect(await performOnce({ call: "get", reads: "body", mayBeStale }, "get: () => 'a'")).toHaveProperty(field);
+});
+
+test.each([
   ["return 2", "not_ok"],
   ["return null", "null_result"],
   ['throw Object.assign(new Error("8 RESOURCE_EXHAUSTED: pool is full"), { code: 8 })', "resource_exhausted"],
