@@ -47,7 +47,8 @@ function checkFault(planned: PlannedFault, evidence: FaultEvidence, run: RunExec
       evidence.diskActivity !== undefined && crashPointWaitMs(evidence) > 0 ? fixes.crashPoint : fixes.look;
     const usual = evidence.answers === undefined ? ofFault : fixes.request;
     const hasWaited = hasUnknownStart(planned.when) && evidence.plannedAtMs >= measureFromMs + planned.atMs;
-    const text = `${name} was not applied: ${evidence.reason ?? "the conductor gives no reason"}.`;
+    const outcome = evidence.cutShort ? "took effect, but was not verified" : "was not applied";
+    const text = `${name} ${outcome}: ${evidence.reason ?? "the conductor gives no reason"}.`;
     if (hasWaited && actedAtMs === null && !("switch" in planned)) found.missingEvent(text, missed);
     else if ("program" in planned) found.missingEvent(text, "switch" in planned ? fixes.upgradeHeight : fixes.rollout);
     else found.failure(text, usual);

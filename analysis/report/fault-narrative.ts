@@ -20,7 +20,12 @@ export function describeFaults(summary: Summary): string[] {
 function describeFault(fault: Fault, summary: Summary): string {
   if (fault.members.some(({ crashed, secondCrash }) => crashed && secondCrash === null))
     return `${describeAction(fault)}${startText(fault, summary)}, but the second crash did not happen`;
-  if (!fault.applied) return `there is no evidence that it took effect (${faultText(fault).replace(/:$/, "")})`;
+  if (!fault.applied) {
+    const evidence = fault.cutShort
+      ? "it took effect, but the run ended before it was verified"
+      : "there is no evidence that it took effect";
+    return `${evidence} (${faultText(fault).replace(/:$/, "")})`;
+  }
   return [
     `${describeAction(fault)}${heightText(fault)}${startText(fault, summary)}${sampleText(fault)}${crashFilesText(fault)}`,
     ...(fault.relayGroups === undefined ? [] : [relayText(fault.relayGroups)]),

@@ -69,6 +69,8 @@ export const faultEvidenceSchema = z.strictObject({
   applied: z.boolean(),
   /** The reason, when `applied` is false. */
   reason: z.string().optional(),
+  /** True if the fault was seen to take effect, but the run ended before the rest of it could be verified. */
+  cutShort: z.literal(true).optional(),
   members: z.array(
     z.strictObject({
       pod: z.string(),

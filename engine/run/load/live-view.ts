@@ -102,7 +102,8 @@ function liveWorker(worker: RunStatus["workers"][number], status: RunStatus, sin
 function liveFault(fault: FaultEvidence, nowMs: number) {
   const { index, kind, actedAtMs, plannedAtMs, applied, members } = fault;
   const overdue = actedAtMs === null && nowMs > plannedAtMs + silentAfterMs;
-  const acted = actedAtMs === null ? "planned" : endOfFault(fault) === null ? "under way" : "not applied";
+  const acted =
+    actedAtMs === null ? "planned" : endOfFault(fault) === null || fault.cutShort ? "under way" : "not applied";
   return {
     index,
     kind,

@@ -81,6 +81,9 @@ export async function executeFault(
       for (const { pod } of evidence.members) context.hit.delete(pod);
       evidence.applied =
         evidence.members.filter(handler.hit).length === targetMemberCount(evidence.target ?? fault.target);
+      const wasInEffect = evidence.members.some(({ goneAtMs, paused }) => paused ?? goneAtMs !== null);
+      if (!evidence.applied && wasInEffect && context.over.aborted && evidence.reason === handler.unverifiedReason)
+        evidence.cutShort = true;
     }
   });
 }

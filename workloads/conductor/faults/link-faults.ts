@@ -83,6 +83,7 @@ async function holdLinkFault(
   const failures = [...new Set([...problems, ...healed.problems])];
   evidence.applied = failures.length === 0 && healed.atMs >= endsAtMs();
   if (!evidence.applied) evidence.reason = failures.join("; ") || "the run ended before the fault did";
+  if (!evidence.applied && failures.length === 0) evidence.cutShort = true;
 }
 
 async function watchLeader(untilMs: () => number, { context, evidence, watch }: ObservedFault): Promise<void> {

@@ -43,6 +43,12 @@ describe("the description of a fault", () => {
     expect(descriptionOf({ applied: false })).toBe("Fault 1: there is no evidence that it took effect (kill).");
   });
 
+  test("does not deny a fault that was in effect when the run ended", () => {
+    expect(descriptionOf({ applied: false, cutShort: true })).toBe(
+      "Fault 1: it took effect, but the run ended before it was verified (kill).",
+    );
+  });
+
   test("names several members by their role, and a single member by its pod", () => {
     const target = { role: "follower", count: 2 };
     expect(descriptionOf({ kind: "pause", target, members: [...fault.members, ...fault.members] })).toContain(

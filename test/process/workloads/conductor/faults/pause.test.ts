@@ -115,6 +115,18 @@ describe("a pause fault", () => {
     const evidence = await executePause(network, AbortSignal.timeout(1_500));
     expect(evidence).toMatchObject({ applied: false, reason: "the members were not seen silent and answering again" });
     expect(evidence.observations.map(({ what }) => what).join()).toContain("exit code 1");
+    expect(evidence.cutShort).toBeUndefined();
+  });
+
+  test("is recorded as cut short if the run ends while the member is paused", async () => {
+    const network = new Network();
+    const over = new AbortController();
+    const freeze = network.exec;
+    network.exec = (pod, ms) => {
+      over.abort();
+      return freeze(pod, ms);
+    };
+    expect(await executePause(network, over.signal)).toMatchObject({ applied: false, cutShort: true });
   });
 
   test("is not counted as applied if the kubelet restarts the container during the pause", async () => {
