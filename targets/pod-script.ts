@@ -8,6 +8,7 @@ import type { PodCommand } from "../schema/run/spec.ts";
 import { podShell } from "../schema/run/spec.ts";
 import { coreApi, ifFound } from "./kube-client.ts";
 import { attachToPod } from "./pod-session.ts";
+import { createSchedulingCheck } from "./unschedulable-pods.ts";
 
 export interface PodPlace {
   readonly config: KubeConfig;
@@ -71,15 +72,18 @@ interface PodCondition {
   readonly signal: AbortSignal;
 }
 
-/** @throws RunFailure if the pod does not meet the condition in time */
+/** @throws RunFailure if the pod does not meet the condition in time, or cannot be scheduled */
 export async function waitForPod(
   { config, namespace, pod: name }: PodPlace,
   { goal, isMet, limitMs, signal }: PodCondition,
 ): Promise<V1Pod | undefined> {
   const startMs = performance.now();
+  const checkScheduling = createSchedulingCheck(coreApi(config), namespace);
   for (;;) {
     const pod = await ifFound(coreApi(config).readNamespacedPod({ namespace, name }));
     if (isMet(pod)) return pod;
+    const unschedulable = await checkScheduling(pod === undefined ? [] : [pod]);
+    if (unschedulable !== undefined) throw unschedulable;
     const waitedMs = performance.now() - startMs;
     if (waitedMs > limitMs)
       throw new RunFailure(

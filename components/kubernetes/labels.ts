@@ -13,6 +13,8 @@ export const instanceLabel = "app.kubernetes.io/instance";
 export const managedByLabel = "app.kubernetes.io/managed-by";
 export const runLabel = "orrery.dev/run-id";
 const partOf = { label: "app.kubernetes.io/part-of", value: "orrery" } as const;
+/** The `labelSelector` for the objects of all experiments. */
+export const orrerySelector = `${partOf.label}=${partOf.value}`;
 
 /** Returns the recommended Kubernetes labels for an object. */
 export function labelsOf(owner: Owner, runId?: string): Record<string, string> {

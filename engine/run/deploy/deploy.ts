@@ -1,10 +1,15 @@
 import { setTimeout as delay } from "node:timers/promises";
-import { AppsV1Api } from "@kubernetes/client-node";
+import { AppsV1Api, type V1Pod } from "@kubernetes/client-node";
 import type { TargetConnection } from "../../../components/cluster-target.ts";
 import { namespaceOf } from "../../../components/names.ts";
 import type { LoadedExperiment } from "../../../schema/load.ts";
 import { apiErrorText, coreApi, kubeConfigOf } from "../../../targets/kube-client.ts";
 import { runInPod } from "../../../targets/pod-script.ts";
+import {
+  addSchedulerReasons,
+  createSchedulingCheck,
+  type SchedulingFailure,
+} from "../../../targets/unschedulable-pods.ts";
 import type { DriftedObject } from "../../network/drift/find-drift.ts";
 import { describeDrift } from "../../network/drift/find-drift.ts";
 import { restoreObjects } from "../../network/drift/restore.ts";
@@ -61,6 +66,7 @@ export async function restoreAndDeploy(deployment: Deployment, drift: readonly D
  *
  * @param started Aborted when the load starts, which ends the monitoring of pod startup
  * @throws StartupFailure that names the image or includes the program's last log lines
+ * @throws SchedulingFailure with the scheduler's reason
  */
 export async function withStartupWatch(
   deployment: WatchedNetwork,
@@ -77,7 +83,8 @@ export async function withStartupWatch(
   const watching = superviseStartup(deployment, images, AbortSignal.any([started, ended.signal])).then(
     async (failure) => {
       // A second interrupt would end pulumi before it has written its state.
-      if (failure !== undefined && !signals.command.aborted) startupFailure.abort(await redacted(failure));
+      if (failure === undefined || signals.command.aborted) return;
+      startupFailure.abort(typeof failure === "string" ? await redacted(failure) : failure);
     },
   );
   const children = AbortSignal.any([signals.children, startupFailure.signal]);
@@ -86,8 +93,10 @@ export async function withStartupWatch(
   } catch (error) {
     const reason = startupFailure.signal.aborted ? startupFailure.signal.reason : error;
     const hasJobs = ["setup", "afterStart"].some((field) => field in loaded.experiment.network);
-    if (signals.command.aborted || !hasJobs) throw reason;
+    if (signals.command.aborted) throw reason;
     const { core, namespace, access } = clusterOf(deployment);
+    if (!startupFailure.signal.aborted && !started.aborted) await addSchedulerReasons(reason, core, namespace);
+    if (!hasJobs) throw reason;
     // Ignore this error, because `reason` already reports the cause.
     const { items } = await core.listNamespacedPod({ namespace }).catch(() => ({ items: [] }));
     const failure = await failedSetupText(access, items, startedAtMs);
@@ -119,17 +128,24 @@ async function superviseStartup(
   deployment: WatchedNetwork,
   images: ReadonlySet<string>,
   stop: AbortSignal,
-): Promise<string | undefined> {
+): Promise<string | SchedulingFailure | undefined> {
   const { reporter, connection } = deployment;
   const { core, apps, namespace, access } = clusterOf(deployment);
   const poll = createDeploymentPoller(core, namespace, reporter, access);
   const replaceOutdated = createMemberReplacer({ core, apps }, namespace, reporter);
+  const checkScheduling = createSchedulingCheck(core, namespace);
+  let earlierUids: ReadonlySet<string | undefined> | undefined;
+  // The update may not have reached a pod of an earlier deployment yet, and may then correct it.
+  const isAwaited = ({ metadata, spec }: V1Pod) =>
+    !earlierUids?.has(metadata?.uid) || images.has(spec?.containers[0]?.image ?? "");
   const supervise = async () => {
     const snapshot = await poll();
+    earlierUids ??= new Set(snapshot.pods.map(({ metadata }) => metadata?.uid));
     const pods = await replaceOutdated(snapshot);
     return (
       refusedImageText(pods, snapshot.warnings, images, connection.name) ??
-      (await failingProgramText(access, { ...snapshot, pods }, images))
+      (await failingProgramText(access, { ...snapshot, pods }, images)) ??
+      (await checkScheduling(pods.filter(isAwaited)))
     );
   };
   let consecutiveErrors = 0;

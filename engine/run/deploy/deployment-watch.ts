@@ -1,6 +1,7 @@
 import type { CoreV1Api, CoreV1Event, V1Pod } from "@kubernetes/client-node";
 import { plural } from "../../../analysis/report/format.ts";
 import { podShell } from "../../../schema/run/spec.ts";
+import { seenAtMs } from "../../../targets/unschedulable-pods.ts";
 import type { Reporter } from "../../events.ts";
 import { isReady } from "../../network/cluster/pods.ts";
 import {
@@ -141,9 +142,6 @@ function reasonOf({ status }: V1Pod): { readonly reason?: string; readonly messa
 
 /** Returns true if a pod is ready or has completed successfully. */
 const isUp = (pod: V1Pod): boolean => pod.status?.phase === "Succeeded" || isReady(pod);
-
-const seenAtMs = ({ series, lastTimestamp, eventTime, metadata }: CoreV1Event): number =>
-  new Date(series?.lastObservedTime ?? lastTimestamp ?? eventTime ?? metadata.creationTimestamp ?? 0).getTime();
 
 const firstSeenAtMs = ({ firstTimestamp, eventTime, metadata }: CoreV1Event): number =>
   new Date(firstTimestamp ?? eventTime ?? metadata.creationTimestamp ?? 0).getTime();

@@ -1,5 +1,6 @@
 import { ApiException, type AppsV1Api, type CoreV1Api, type CoreV1Event, type V1Pod } from "@kubernetes/client-node";
 import { apiErrorText } from "../../../targets/kube-client.ts";
+import { schedulerReasonOf } from "../../../targets/unschedulable-pods.ts";
 import type { Reporter } from "../../events.ts";
 import { type DeploymentSnapshot, programFailures } from "./failing-program.ts";
 import { waitingContainer } from "./refused-image.ts";
@@ -61,4 +62,6 @@ export function createMemberReplacer(
 }
 
 const isStuck = (pod: V1Pod, warnings: readonly CoreV1Event[]): boolean =>
-  waitingContainer(pod) !== undefined || programFailures(pod, warnings, 0).some(({ isFinal }) => isFinal);
+  schedulerReasonOf(pod) !== undefined ||
+  waitingContainer(pod) !== undefined ||
+  programFailures(pod, warnings, 0).some(({ isFinal }) => isFinal);

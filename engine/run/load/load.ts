@@ -1,10 +1,11 @@
 import { setTimeout as delay } from "node:timers/promises";
-import { conductorName, namespaceOf } from "../../../components/names.ts";
+import { agentNamespaceOf, conductorName, namespaceOf } from "../../../components/names.ts";
 import { runDeadlineSeconds } from "../../../components/workload/run-spec.ts";
 import { messageOf, RunFailure } from "../../../schema/errors.ts";
 import { incidentText } from "../../../schema/results/node-incidents.ts";
 import type { RunStatus } from "../../../schema/run/conductor-api.ts";
 import { coreApi, kubeConfigOf } from "../../../targets/kube-client.ts";
+import { addSchedulerReasons } from "../../../targets/unschedulable-pods.ts";
 import { retryClusterRequest } from "../../network/cluster/retry.ts";
 import { journaledConductor, type RunJournal } from "../journal/journal.ts";
 import { unmarkUncollected } from "../journal/uncollected.ts";
@@ -86,10 +87,14 @@ async function handleFailedRun(
 ): Promise<RunStatus> {
   const { loaded, target, run, results } = request;
   const cluster = coreApi(kubeConfigOf(target.connection));
-  const why = await driverError(cluster, namespaceOf(loaded.experiment.name), run).catch(() => undefined);
+  const namespace = namespaceOf(loaded.experiment.name);
+  const why = await driverError(cluster, namespace, run).catch(() => undefined);
   try {
     return await stopFailedRun(why === undefined ? error : new RunFailure(why, { cause: error }), request, conductor);
   } catch (failure) {
+    // The conductor knows only that a driver or a fault agent is missing.
+    if (!hasStarted && failure !== error)
+      for (const one of [namespace, agentNamespaceOf(namespace)]) await addSchedulerReasons(failure, cluster, one);
     if (!(await mayHaveResults(conductor))) await unmarkUncollected(results, loaded, run);
     else if (hasStarted) warnWhereResultsAre(request);
     throw failure;

@@ -49,6 +49,12 @@ test("deletes the stuck pods of an earlier revision, reports each deletion, and 
   expect(reporter.info.mock.calls).toEqual([[expect.stringContaining("kv-0")], [expect.stringContaining("kv-2")]]);
 });
 
+test("deletes a pod of an earlier revision that has no node, because its new settings may fit", async () => {
+  const status = { conditions: [{ type: "PodScheduled", status: "False", reason: "Unschedulable" }] };
+  const pods = [member("kv-0", "old", {}), member("kv-1", "new", {})].map((pod) => ({ ...pod, status }));
+  expect(await replacerWith(async () => undefined).replace(pods)).toEqual(["kv-1"]);
+});
+
 test("warns once if a pod cannot be deleted, and keeps checking that pod", async () => {
   const pods = [member("kv-0", "old", pulling), member("kv-1", "new", pulling)];
   const { replace, reporter } = replacerWith(refusing(403));
