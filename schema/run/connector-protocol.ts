@@ -45,22 +45,19 @@ export interface Cancellation {
 /** The program's first message. */
 export const readySchema = z.object({ protocol: z.int() });
 
-/** Languages with typed records write null or an empty string for a field that they do not set. */
-const optionalText = z
-  .string()
-  .nullish()
-  .transform((text) => text || undefined);
+const label = z.union([z.string(), z.int(), z.bigint()], { error: "is not a string or an integer" }).nullish();
 
+/** An answer as the program wrote it. Each message completes a sentence about its field. */
 export const answerSchema = z.object({
-  id: z.int(),
+  id: z.int({ error: "is not an integer" }),
   result: z.unknown().optional(),
-  error: z.string().nullish(),
-  code: optionalText,
-  noEffect: z.boolean().nullish(),
-  transaction: optionalText,
-  sender: optionalText,
+  error: z.unknown().optional(),
+  code: label,
+  noEffect: z.boolean({ error: "is not true or false" }).nullish(),
+  transaction: label,
+  sender: label,
 });
-export type Answer = z.output<typeof answerSchema>;
+export type WrittenAnswer = z.output<typeof answerSchema>;
 
 /** The start of the line that {@link supervisorScript} adds to the log when the program exits. Its exit code follows. */
 export const exitMarker = "orrery: the connector exited with code ";

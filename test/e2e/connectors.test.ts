@@ -59,6 +59,7 @@ describeExtended("the examples of connector programs", () => {
       const conformance = await orrery(["conformance", project.file], cluster.environment());
       expect(conformance.code, conformance.stdout + conformance.stderr).toBe(0);
       expect(conformance.stdout).toContain("kept    the connector answers other calls while one waits");
+      expect(conformance.stdout).toContain("kept    the connector reports a failed read as an error");
       const outcome = await project.run();
       expectVerdict(outcome, "pass");
       expect(outcome.summary.faults.map(({ kind }) => kind)).toEqual(["kill", "partition"]);

@@ -59,12 +59,20 @@ class ProgramClient implements ConnectorClient {
 
   async call(name: string, { key, value, height }: Values, limitMs: number): Promise<Attempt> {
     const call = { call: name, member: this.#member, key, value, height };
-    const { result, error, code, noEffect, transaction, sender } = await connectorProgram().call(call, limitMs);
-    if (error || result === undefined) {
-      const message = error ?? "";
-      const label = codeOf(Object.assign(new Error(message), { code }));
-      return { kind: "failure", code: label, message, sent: noEffect !== true, transaction, sender };
+    const answer = await connectorProgram().call(call, limitMs);
+    const { transaction, sender } = answer;
+    if ("error" in answer) {
+      const { error: message, code, noEffect } = answer;
+      return {
+        kind: "failure",
+        code: codeOf({ code, message }),
+        message,
+        sent: noEffect !== true,
+        transaction,
+        sender,
+      };
     }
+    const { result } = answer;
     if (result === null) return { kind: "answer", status: 404, body: "", transaction, sender };
     const body = typeof result === "string" ? result : stringifyExactJson(result);
     return { kind: "answer", status: 200, body, transaction, sender };
@@ -73,6 +81,7 @@ class ProgramClient implements ConnectorClient {
   async invoke(name: string, values: Values, limitMs: number): Promise<MemberResponse> {
     const attempt = await this.call(name, values, limitMs);
     if (attempt.kind === "answer") return attempt;
-    throw attempt.code === "timeout" ? new DOMException(attempt.message, "TimeoutError") : new Error(attempt.message);
+    const message = attempt.message || attempt.code;
+    throw attempt.code === "timeout" ? new DOMException(message, "TimeoutError") : new Error(message);
   }
 }

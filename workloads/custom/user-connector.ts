@@ -1,3 +1,4 @@
+import { inspect } from "node:util";
 import { messageOf } from "../../schema/errors.ts";
 import { rawNumber } from "../../schema/files/exact-numbers.ts";
 import { connectorExceptionCode } from "../../schema/results/connector-exceptions.ts";
@@ -9,6 +10,7 @@ import type {
   CustomRequest,
 } from "../../schema/systems/custom-connector.ts";
 import type { Attempt, MemberResponse } from "../core/exchange.ts";
+import { errorMessageOf } from "../core/failures.ts";
 import { runUserCode } from "../core/uncaught-exceptions.ts";
 import type { UserConnectorModule } from "./connector-module.ts";
 
@@ -45,7 +47,8 @@ export class UserConnectorClient {
     const onException = (error: unknown): void => {
       this.#module.discard(instance);
       if (this.#connection?.calls === calls) this.#connection = undefined;
-      for (const fail of calls) fail(Object.assign(new Error(messageOf(error)), { code: connectorExceptionCode }));
+      for (const fail of calls)
+        fail(Object.assign(new Error(messageOf(errorOf(error))), { code: connectorExceptionCode }));
     };
     const client = runUserCode(onException, async () => await this.#connect(await instance));
     this.#connection = { instance, client, calls, onException };
@@ -69,9 +72,10 @@ export class UserConnectorClient {
     try {
       return await this.invoke(name, values, signal, progress);
     } catch (error) {
-      const reason = signal.aborted ? { code: "timeout" } : { code: codeOf(error), message: messageOf(error) };
-      const { noEffect, transaction } = Object(error);
-      const identified = typeof transaction === "string" && { transaction };
+      const { code, noEffect, transaction } = Object(error);
+      const message = messageOf(error);
+      const reason = signal.aborted ? { code: "timeout" } : { code: codeOf({ code, message }), message };
+      const identified = isLabel(transaction) && { transaction: String(transaction) };
       return { kind: "failure", ...reason, sent: progress.sent && noEffect !== true, ...identified };
     }
   }
@@ -103,12 +107,13 @@ export class UserConnectorClient {
     };
     try {
       const found = await unlessAborted(Promise.race([runUserCode(connection.onException, answer), thrown]), signal);
+      if (found instanceof Error) throw found; // Its JSON would pass for the value of a key.
       if (found === null) return { kind: "answer", status: 404, body: "" };
       return { kind: "answer", status: 200, body: bodyOf(found) };
     } catch (error) {
       // The client's state is unknown, so the next call reconnects. A concurrent call may have replaced it already.
       if (this.#connection === connection) this.#connection = undefined;
-      throw error;
+      throw errorOf(error);
     } finally {
       connection.calls.delete(fail);
     }
@@ -140,13 +145,23 @@ async function unlessAborted<Result>(work: Promise<Result>, signal: AbortSignal)
   return await Promise.race([work, late]);
 }
 
+const isLabel = (value: unknown): boolean => ["string", "number", "bigint"].includes(typeof value) && Boolean(value);
+
+/** Converts any value that a module throws to an Error with a message, and keeps the fields that describe the failure. */
+function errorOf(thrown: unknown): Error {
+  const { code, noEffect, transaction } = Object(thrown);
+  if (thrown instanceof Error && thrown.message !== "") return thrown;
+  const text = thrown instanceof Error ? String(isLabel(code) ? code : thrown.name) : errorMessageOf(thrown);
+  const error = new Error(text || inspect(thrown), thrown instanceof Error ? { cause: thrown.cause } : {});
+  return Object.assign(error, { code, noEffect, transaction });
+}
+
 /**
  * Returns a short code for an error: its `code`, such as `econnrefused`, or the first word of its message, such as
  * `readonly`. A number becomes the name that gRPC prints after it, such as `resource_exhausted`, or else `error_8`.
  */
-export function codeOf(error: unknown): string {
-  const text = String((error instanceof Error && "code" in error ? error.code : undefined) ?? messageOf(error));
-  if (/^-?\d{1,16}$/.test(text))
-    return /^\d+ ([A-Z_]{2,32}):/.exec(messageOf(error))?.[1]?.toLowerCase() ?? `error_${text}`;
+export function codeOf({ code, message }: { readonly code: unknown; readonly message: string }): string {
+  const text = isLabel(code) ? String(code) : message;
+  if (/^-?\d{1,16}$/.test(text)) return /^\d+ ([A-Z_]{2,32}):/.exec(message)?.[1]?.toLowerCase() ?? `error_${text}`;
   return /^\w{1,32}/.exec(text.toLowerCase())?.[0] ?? "failed";
 }

@@ -4,8 +4,6 @@ import { messageOf } from "../../../schema/errors.ts";
 import { parseExactJson } from "../../../schema/files/exact-numbers.ts";
 import { type ConnectorReport, connectorFailedCode } from "../../../schema/results/connector-program.ts";
 import {
-  type Answer,
-  answerSchema,
   type Call,
   type Caller,
   type Cancellation,
@@ -17,6 +15,7 @@ import {
   unknownFunctionCode,
 } from "../../../schema/run/connector-protocol.ts";
 import { compileExcerpt } from "../failures.ts";
+import { type Answer, AnswerInterpreter, logAdvice, parseAnswer } from "./answers.ts";
 import { type ProgramPipes, readLines } from "./pipes.ts";
 import { ProgramLog } from "./program-log.ts";
 
@@ -34,12 +33,13 @@ const maxFailureLength = 400;
 
 interface PendingCall {
   readonly name: string;
-  readonly settle: (answer: Partial<Answer>) => void;
+  readonly settle: (answer: Answer) => void;
 }
 
 /** One process of a connector program. After the first violation of the protocol, all calls fail at once. */
 export class ProgramSession {
   readonly #log = new ProgramLog();
+  readonly #interpreter = new AnswerInterpreter();
   readonly #started = Promise.withResolvers<void>();
   readonly #failed = new AbortController();
   readonly #closed = new AbortController();
@@ -79,7 +79,7 @@ export class ProgramSession {
   }
 
   /** Calls a function. After `limitMs`, the call is canceled and its answer has the code `timeout`. */
-  async call(call: Omit<Call, "id">, limitMs: number): Promise<Partial<Answer>> {
+  async call(call: Omit<Call, "id">, limitMs: number): Promise<Answer> {
     if (!this.#isReady) await this.started;
     if (this.#closed.signal.aborted) return this.#refusal();
     return await new Promise((resolve) => {
@@ -179,17 +179,19 @@ export class ProgramSession {
     try {
       message = parseExactJson(line);
     } catch {
-      return "wrote a line that is not JSON to its standard output, where no logs belong";
+      return `wrote a line that is not JSON to its standard output; ${logAdvice}`;
     }
     if (!this.#isReady) return this.#receiveFirst(message);
-    const { data: answer } = answerSchema.safeParse(message);
-    if (answer === undefined || (answer.result === undefined && typeof answer.error !== "string"))
-      return "wrote a malformed answer, which needs an `id` and a `result` or an `error`";
-    const call = this.#calls.get(answer.id);
+    const written = parseAnswer(message);
+    if ("violation" in written) return written.violation;
+    const call = this.#calls.get(written.id);
     if (call === undefined) return "answered a call twice, or a call that it did not get";
-    if (answer.code === unknownFunctionCode && call.name !== probeFunction) return `has no function "${call.name}"`;
-    this.#calls.delete(answer.id);
-    this.#due.delete(answer.id);
+    if (written.code === unknownFunctionCode && call.name !== probeFunction) return `has no function "${call.name}"`;
+    // Nothing reads the answer to a probe or to a canceled call, so its form must not affect other answers.
+    const answer = this.#due.has(written.id) ? { result: null } : this.#interpreter.interpret(written);
+    if ("violation" in answer) return answer.violation;
+    this.#calls.delete(written.id);
+    this.#due.delete(written.id);
     this.#lastAnswerTick = this.#ticks;
     call.settle(answer);
     return undefined;
@@ -197,7 +199,8 @@ export class ProgramSession {
 
   #receiveFirst(message: unknown): string | undefined {
     const { data } = readySchema.safeParse(message);
-    if (data?.protocol !== protocolVersion) return `did not start with {"protocol": ${protocolVersion}}`;
+    const advice = data === undefined ? `; ${logAdvice}` : "";
+    if (data?.protocol !== protocolVersion) return `did not start with {"protocol": ${protocolVersion}}${advice}`;
     this.#isReady = true;
     this.#started.resolve();
     return undefined;

@@ -81,7 +81,7 @@ test.each([
   ["hang", /worker 0 hung: it did not answer a probe within 10 s/, /greeting/],
   [
     "malformed",
-    /not JSON to its standard output, where no logs belong: connected to member-0/,
+    /not JSON to its standard output; logs belong on the standard error: connected to member-0/,
     /connected to member-0/,
   ],
   ["oversized", /wrote an answer of more than 16 MiB/, /greeting/],

@@ -83,11 +83,19 @@ describe("a session with a connector program", () => {
     expect(session.report(0).failure).toBe('did not start with {"protocol": 1}: {"protocol":2}');
   });
 
+  test("quotes a log line that precedes the first message, with the remedy", async () => {
+    const { session } = await startSession((_, write) => write({ msg: "starting" }) ?? true);
+    expect(session.report(0).failure).toMatch(/logs belong on the standard error: \{"msg":"starting"\}$/);
+  });
+
   test.each([
-    [{ id: 1 }, /malformed answer/],
-    [{ id: "1", result: 1 }, /malformed answer/],
-    [{ id: 1, error: { message: "full" } }, /malformed answer/],
-    [[], /malformed answer/],
+    [{ id: 1 }, /malformed answer, in which `result` and `error` are both missing/],
+    [{ id: "1", result: 1 }, /malformed answer, in which `id` is not an integer/],
+    [{ id: 1, error: "full", noEffect: "yes" }, /in which `noEffect` is not true or false/],
+    [{ id: 1, result: 1, transaction: [171] }, /in which `transaction` is not a string or an integer/],
+    [{ id: 1, result: "0xab", error: {} }, /in which `error` is not a message, and `result` is set too/],
+    [{ level: "warn", error: "reconnecting" }, /without an `id` .*logs belong on the standard error: .*reconnecting/],
+    [[], /without an `id`/],
     [{ id: 7, result: 1 }, /a call that it did not get/],
     [{ id: 1, error: "unknown", code: "unknown_function" }, /^has no function "put"/],
   ])("fails at the answer %j, together with the call", async (line, failure) => {
