@@ -307,6 +307,7 @@ export const mistakes: readonly Mistake[] = [
   ["custom", { faults: [{ at: "5s", kind: "wipe", target: { ordinals: [0] } }] }],
   ["custom", { faults: [timedFault({ kind: "disk", hangs: true })] }],
   ["kv", { faults: [timedFault({ kind: "disk" })] }],
+  ["kv", { faults: [timedFault({ kind: "disk", sync: "fails", hangs: false })] }],
   ["kv", { faults: [timedFault({ kind: "clock", drift: "0.01%" })] }],
   ["kv", { faults: [timedFault({ kind: "clock", offset: "-5m" })], "observe.replication": {} }],
   ["quorum", { "network.layout": "set-per-node", faults: [{ at: "5s", kind: "wipe", target: { ordinals: [0] } }] }],
