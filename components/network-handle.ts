@@ -2,6 +2,7 @@ import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import type { Resizable } from "../schema/actions/membership-api.ts";
 import type { ExperimentOf } from "../schema/experiment.ts";
+import type { PlannedExposedPort } from "../schema/run/exposed-port.ts";
 import type { Endpoint } from "../schema/run/spec.ts";
 import type { SystemName } from "../schema/systems/index.ts";
 import type { ClusterTarget } from "./cluster-target.ts";
@@ -57,10 +58,19 @@ export interface NetworkHandle {
   readonly udpServicePorts?: readonly number[];
   /** A database pod that the drivers connect to in addition to the members, for NetworkPolicies. */
   readonly database?: { readonly selector: Readonly<Record<string, string>>; readonly port: number };
+  /** The ports that Ingresses serve. They must answer at the end of a run as at its start, and must admit the drivers. */
+  readonly exposed?: readonly ExposedPortHandle[];
   /** The pods that Prometheus scrapes. */
   readonly scrapeTargets: readonly ScrapeTarget[];
   /** The resources to wait for. When they are ready, the network can serve requests. */
   readonly ready: readonly pulumi.Resource[];
+}
+
+/** A port that an Ingress serves. */
+export interface ExposedPortHandle extends PlannedExposedPort {
+  /** The labels and the port of the pods, for NetworkPolicies. */
+  readonly selector: Readonly<Record<string, string>>;
+  readonly port: number;
 }
 
 /** Additions to a pod that runs the driver image. The mounts and variables are for its main container. */

@@ -12,6 +12,7 @@ export const serviceRecovery: BuiltInChecker = {
     readiness: { title: "Every container is ready at the end" },
     leadership: { title: "Members agree on a leader at the end" },
     freshness: { title: "Reads are about as fresh at the end as at the start" },
+    exposure: { title: "Exposed ports answer at the end as they did at the start" },
     upgrade: { title: "New versions start on the data of their members" },
   },
   metrics: {},
@@ -30,6 +31,12 @@ export const serviceRecovery: BuiltInChecker = {
     "growing-staleness": {
       description: "A replica fell further and further behind.",
       property: "freshness",
+      sharesName: true,
+      needsHealthyCluster: true,
+    },
+    "dead-port": {
+      description: "An exposed port did not answer again.",
+      property: "exposure",
       sharesName: true,
       needsHealthyCluster: true,
     },

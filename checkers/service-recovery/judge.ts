@@ -12,6 +12,7 @@ import { never } from "../shared/liveness/limits.ts";
 import { recoverySettingsOf } from "../shared/liveness/settings.ts";
 import type { Judged } from "../shared/liveness/subject.ts";
 import { faultTimesOf, type LoadTimes, loadTimesOf } from "../shared/liveness/timeline.ts";
+import { judgeExposure } from "./judge-exposure.ts";
 import { judgeService } from "./judge-service.ts";
 import { judgeUpgrades, upgradeBlindSpots } from "./judge-upgrades.ts";
 import { observationsSchema } from "./observations.ts";
@@ -27,7 +28,7 @@ import { judgedPods, readinessOutcomes } from "./subjects/readiness.ts";
 export function judge(run: AnalyzedRun): BuiltInJudgement {
   const { spec, conductor } = run;
   const upgrades = executedUpgrades(spec, conductor);
-  const { bySubjects, changes } = judgeSubjects(run);
+  const { bySubjects, changes, blindSpots } = judgeSubjects(run);
   const byProperty = { ...bySubjects, ...(upgrades.length > 0 && { upgrade: judgeUpgrades(run, upgrades) }) };
   const findings = Object.entries<PropertyFinding>(byProperty);
   const missesLeader = !("leadership" in byProperty) && spec.recovery?.hasLeader === true;
@@ -40,10 +41,11 @@ export function judge(run: AnalyzedRun): BuiltInJudgement {
     notChecked: textsOf("notChecked"),
     violations: findings.flatMap(([, { violation }]) => violation ?? []),
     unknown: findings.flatMap(([property, { unknown }]) => (unknown === undefined ? [] : { ...unknown, property })),
-    notApplicable: ["leadership", "freshness", "upgrade"].filter((property) => !(property in byProperty)),
+    notApplicable: ["leadership", "freshness", "exposure", "upgrade"].filter((property) => !(property in byProperty)),
     blindSpots: [
       ...(spec.faults.length > 0 ? [] : ["recovery from faults: the experiment has none"]),
       ...upgradeBlindSpots(run, upgrades),
+      ...blindSpots,
       ...(missesLeader ? ["whether members agree on a leader: they did not at the start"] : []),
     ],
     coverage: "The end of the run was compared with its start.",
@@ -78,7 +80,7 @@ function judgeSubjects(run: AnalyzedRun) {
     service: judgeService(run, timeline, operations),
     readiness,
   };
-  const { leaderPolls = [], phase } = workers[0] ?? {};
+  const { leaderPolls = [], exposed = [], phase } = workers[0] ?? {};
   const lastPoll = leaderPolls.at(-1);
   if (lastPoll !== undefined) {
     const outcomes = leadershipOutcomes(leaderPolls, at(phase?.checkedAtMs));
@@ -91,10 +93,13 @@ function judgeSubjects(run: AnalyzedRun) {
     const held = `reads that may be stale were compared with the writes at ${plural(pods, "pod")}`;
     findings.freshness = reportOutcomes(run, timeline, freshness, { kind: "growing-staleness" }) ?? { held };
   }
+  const { finding, blindSpots } = judgeExposure(run, exposed, at(phase?.checkedAtMs));
+  if (finding !== undefined) findings.exposure = finding;
   const violated = Object.entries(findings).filter(([, { violation }]) => violation !== undefined);
   return {
     bySubjects: { ...findings, ...findingsOfProbes(run, workers, context), ...Object.fromEntries(violated) },
     changes: reportChanges(run, timeline, [...operations, ...readyPods, ...freshness]),
+    blindSpots,
   };
 }
 

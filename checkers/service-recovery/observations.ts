@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { backendAnswersSchema } from "../../schema/run/exposed-port.ts";
 
 const count = z.int().min(0);
 
@@ -60,7 +61,7 @@ const probeResultFields = {
   staleness: z.array(z.object({ sinceMs: z.number(), latestMs: z.array(z.number()) })).optional(),
 };
 
-/** The observations of one worker. Only the first has `leaderPolls`, and only if the members agreed at the start. */
+/** The observations of one worker. Only the first has `exposed`, and `leaderPolls` if the members agreed at the start. */
 export const observationsSchema = z
   .strictObject({
     series: z.array(seriesSchema).optional(),
@@ -68,6 +69,7 @@ export const observationsSchema = z
     targetsEndpoints: z.boolean().optional(),
     reads: z.array(readsSchema).optional(),
     leaderPolls: z.array(leaderPollSchema).optional(),
+    exposed: z.array(backendAnswersSchema).optional(),
     ...probeResultFields,
   })
   .default({});

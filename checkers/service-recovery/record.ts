@@ -1,5 +1,7 @@
 import { isReadyPod } from "../../schema/network/member-pods.ts";
 import { connectorExceptionCode } from "../../schema/results/connector-exceptions.ts";
+import { requestPage } from "../../workloads/core/page-request.ts";
+import { PageWatch } from "../../workloads/core/page-watch.ts";
 import type { BuiltInRecorder, DriverWorker } from "../../workloads/core/recorder.ts";
 import { limits, never } from "../shared/liveness/limits.ts";
 import type { RecoverySettings } from "../shared/liveness/settings.ts";
@@ -9,24 +11,31 @@ import { LeaderWatch, type RoleQuery } from "./leader-watch.ts";
 import type { RecoveryObservations } from "./observations.ts";
 import { OperationLog } from "./operation-log.ts";
 import { StaleReads } from "./stale-reads.ts";
+import { exposureOutcomes } from "./subjects/exposure.ts";
 import { freshnessOutcomes } from "./subjects/freshness.ts";
 import { leadershipOutcomes } from "./subjects/leadership.ts";
 import { operationOutcomes } from "./subjects/operations.ts";
 import { endOfStartupHold, judgedPods, readinessOutcomes } from "./subjects/readiness.ts";
 
-type Worker = Pick<DriverWorker, "spec" | "connector" | "clock" | "startUs" | "stop">;
+type Worker = Pick<DriverWorker, "spec" | "index" | "connector" | "clock" | "startUs" | "stop" | "over">;
 
 /**
- * Records the operations, the reads and the leaders, and delivers them as they were at the last check of the recovery.
+ * Records the operations, the reads, the leaders and the exposed ports, and delivers them as of the last check.
  *
  * @param role Asks a member for its leader. Undefined if this worker does not check the leader.
  */
-export function record(worker: Worker, settings: RecoverySettings, role?: RoleQuery): BuiltInRecorder {
+export function record(
+  worker: Worker,
+  settings: RecoverySettings,
+  role?: RoleQuery,
+  request = requestPage,
+): BuiltInRecorder {
   const { spec, connector, startUs = 0 } = worker;
   const load = loadTimesOf(spec, startUs / 1000);
   const operations = new OperationLog(load);
   const staleReads = new StaleReads(load);
   const leaders = role && new LeaderWatch(worker, role);
+  const pages = spec.exposed && worker.index === 0 ? new PageWatch(worker, limits, request) : undefined;
   const removed = spec.endpoints.flatMap((pod) => (pod.removed ? pod.ordinal : []));
   let observations: RecoveryObservations = {};
   return {
@@ -45,8 +54,8 @@ export function record(worker: Worker, settings: RecoverySettings, role?: RoleQu
       const context = { spec, settings, timeline, faults };
       const series = operations.until(settledMs);
       const reads = staleReads.seconds;
-      const leaderPolls = await leaders?.poll(nowMs);
-      observations = { series, targetsEndpoints: connector.targetsEndpoints === true, reads, leaderPolls };
+      const [leaderPolls, exposed] = await Promise.all([leaders?.poll(nowMs), pages?.poll(nowMs)]);
+      observations = { series, targetsEndpoints: connector.targetsEndpoints === true, reads, leaderPolls, exposed };
       const waitFor = (name: string, untilMs: number) => (nowMs < untilMs ? [{ name, untilMs }] : []);
       if (timeline.faultsToMs === never) {
         const pending = waitFor("the end of the faults", load.loadToMs + settings.unreadyMs + limits.windowMs);
@@ -57,6 +66,7 @@ export function record(worker: Worker, settings: RecoverySettings, role?: RoleQu
         ...leadershipOutcomes(leaderPolls ?? [], context),
         ...operationOutcomes(observations, { ...context, timeline: { ...timeline, nowMs: settledMs } }),
         ...freshnessOutcomes(reads, context),
+        ...exposureOutcomes(exposed ?? [], unreadyPods, context),
       ];
       const state = recoveryStateOf(outcomes, timeline, settings.waived);
       if (settings.waived.includes("readiness")) return state;

@@ -126,7 +126,7 @@ export class CustomNetwork extends pulumi.ComponentResource {
       ],
       egress: [toDns, { to: [network], ports: [...tcpPorts, ...udpPorts] }],
     });
-    exposePorts(name, args, (group) => program.only(groupLabel(group)), this);
+    const exposed = exposePorts(name, args, groups, (group) => program.only(groupLabel(group)), this);
 
     const needs = [...sets, ...started, traffic];
     const jobs = saved
@@ -145,6 +145,7 @@ export class CustomNetwork extends pulumi.ComponentResource {
       podSelector: program.selector,
       servicePorts: [...memberPorts, ...new Set(ofGroups.ports.filter((port) => !memberPorts.includes(port)))],
       ...(udpCallers.length > 0 && { udpServicePorts: [...numbers("udpPorts")] }),
+      exposed,
       scrapeTargets: groups.flatMap((group) => scrapeTargetsOf(program, group)),
       ready: [...sets, ...started, ...jobs],
     };

@@ -2,6 +2,7 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import type { IngressSettings } from "../../schema/network/ingress.ts";
 import type { ClusterTarget } from "../cluster-target.ts";
+import type { ExposedPortHandle } from "../network-handle.ts";
 import { notAwaited } from "./await.ts";
 import type { Program } from "./program.ts";
 
@@ -15,6 +16,20 @@ interface IngressArgs extends IngressSettings {
 /** Returns the NetworkPolicy peers for the ingress controller, which may run in any namespace. */
 export const ingressControllerOf = ({ ingressClass }: ClusterTarget) =>
   ingressClass === undefined ? [] : [{ namespaceSelector: {} }];
+
+/** Describes an exposed port for the drivers. `hosts` has the DNS name of each pod, or that of the Service. */
+export const exposedPortOf = (
+  { name, program, host, tls }: IngressArgs,
+  port: number,
+  hosts: readonly { readonly name: string; readonly host: string }[],
+): ExposedPortHandle => ({
+  name,
+  ...(host !== undefined && { host }),
+  ...(tls !== undefined && { tls: true }),
+  backends: Object.fromEntries(hosts.map((one) => [one.name, `http://${one.host}:${port}`])),
+  selector: program.selector,
+  port,
+});
 
 /** Creates an Ingress, or warns if the target has no ingress class. `orrery open` reaches the Service on any target. */
 export function createIngress(resource: string, args: IngressArgs, parent: pulumi.Resource): void {

@@ -106,7 +106,8 @@ export class QuorumNetwork extends pulumi.ComponentResource {
           path: "/debug/metrics/prometheus",
         },
       ],
-      ready: [...sets, ...pages],
+      exposed: pages.map(({ exposed }) => exposed),
+      ready: [...sets, ...pages.map(({ deployment }) => deployment)],
     };
     this.registerOutputs({ endpoints: this.handle.endpoints });
   }

@@ -1,7 +1,6 @@
-import type * as k8s from "@pulumi/kubernetes";
 import { honestMembers } from "../../schema/network/validators.ts";
 import { racecoursePage as page, type RacecourseSection } from "../../schema/systems/quorum-racecourse.ts";
-import { createIngress, ingressControllerOf } from "../kubernetes/ingress.ts";
+import { createIngress, exposedPortOf, ingressControllerOf } from "../kubernetes/ingress.ts";
 import { ipRange, pods, tcp, toDns } from "../kubernetes/network-policy.ts";
 import {
   containerOf,
@@ -24,9 +23,9 @@ const accountsPath = "/run/orrery/accounts";
  * Creates the web app of a quorum network: a Deployment, its Service, an Ingress if the target has an ingress class,
  * the Secret from which its accounts are derived, and NetworkPolicies that let it reach the nodes.
  *
- * @returns the Deployment, which is ready when the page is served and its contract is deployed on the chain
+ * @returns the Deployment, which is ready when the page is served and its contract is deployed on the chain, and the page's port
  */
-export function createRacecourse(scope: QuorumScope, web: RacecourseSection): k8s.apps.v1.Deployment {
+export function createRacecourse(scope: QuorumScope, web: RacecourseSection) {
   const { args, members, nodes, parent } = scope;
   const program = new Program({
     name: `${scope.name}-racecourse`,
@@ -36,11 +35,12 @@ export function createRacecourse(scope: QuorumScope, web: RacecourseSection): k8
   });
   const accounts = program.secret("accounts", `${page.name}-accounts`, { "group-key": scope.keys.racecourse });
   program.service("service", page.name, { ports: [{ name: "http", port: page.port, targetPort: "http" }] });
-  createIngress(`${scope.name}-racecourse-ingress`, { ...web, name: page.name, program, target: args.target }, parent);
+  const ingress = { ...web, name: page.name, program, target: args.target };
+  createIngress(`${scope.name}-racecourse-ingress`, ingress, parent);
+  // The entry for the controller admits all pods, including the drivers.
+  const visitors = args.target.ingressClass === undefined ? args.callers.map(pods) : ingressControllerOf(args.target);
   program.allow("traffic", {
-    ingress: [
-      { from: [ipRange(args.target.apiServerCidr), ...ingressControllerOf(args.target)], ports: tcp(page.port) },
-    ],
+    ingress: [{ from: [ipRange(args.target.apiServerCidr), ...visitors], ports: tcp(page.port) }],
     egress: [toDns, { to: [pods(nodes.selector)], ports: tcp(ports.rpc) }],
   });
   nodes.allow("racecourse-to-nodes", {
@@ -64,7 +64,7 @@ export function createRacecourse(scope: QuorumScope, web: RacecourseSection): k8
     ...httpProbes,
     volumeMounts: readOnlyMounts({ accounts: accountsPath }),
   });
-  return program.deployment("", page.name, {
+  const deployment = program.deployment("", page.name, {
     replicas: web.replicas,
     pod: podOf({
       terminationGracePeriodSeconds: 10,
@@ -73,4 +73,7 @@ export function createRacecourse(scope: QuorumScope, web: RacecourseSection): k8
       volumes: [secretVolume("accounts", accounts.metadata.name)],
     }),
   });
+  // The pods of a Deployment have no DNS names.
+  const service = { name: page.name, host: `${page.name}.${args.namespace.name}.svc.cluster.local` };
+  return { deployment, exposed: exposedPortOf(ingress, page.port, [service]) };
 }

@@ -28,6 +28,7 @@ export interface RunDeployment extends UpgradeDeployment {
   readonly namespace: string;
   readonly podSelector: Readonly<Record<string, string>>;
   readonly conductorUrl: string;
+  readonly exposed?: RunSpec["exposed"];
   /**
    * The address of the agents for link faults, if any, and the external tool that injects the faults if the agents only
    * measure.
@@ -87,6 +88,7 @@ export function planRun(written: Experiment, run: string, place: RunDeployment):
       : { members: systemOf(experiment.network).members(experiment.network) }),
     ...(readBackFrom && { readBackFrom: [...readBackFrom] }),
     ...checkerPlans(experiment).reduce((all, { spec }) => Object.assign(all, spec), {}),
+    ...((place.exposed ?? []).length > 0 && { exposed: place.exposed }),
     ...(checkers.length > 0 && { checkers }),
     ...(experiment.stopOnViolation && { stopOnViolation: true }),
     ...(place.linkAgents === undefined ? {} : { linkAgents: { ...place.linkAgents, ...profileOf(experiment, place) } }),

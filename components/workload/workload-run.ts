@@ -96,11 +96,12 @@ function workloadInputs(args: WorkloadRunArgs) {
   const owner = { instance: experiment.name, name: "driver", component: "workload" };
   const program = new Program({ name: "run", owner, run, namespace, opts: {} });
   const metadata = program.metadata(`run-${run}`);
-  const { database } = args.network;
+  const { database, exposed = [] } = args.network;
   const egress = [
     toDns,
     toNetwork(args.network),
     ...(database === undefined ? [] : [{ to: [pods(database.selector)], ports: tcp(database.port) }]),
+    ...exposed.map(({ selector, port }) => ({ to: [pods(selector)], ports: tcp(port) })),
     { to: [pods(conductorSelector(experiment.name))], ports: tcp(conductorPort) },
     ...toCollector(args.watching.telemetry),
   ];
@@ -142,6 +143,7 @@ function specDocument(args: WorkloadRunArgs): pulumi.Output<string> {
       namespace: args.namespace.name,
       endpoints: allMembersDuringRun(args.experiment, { endpoints, resizable: args.network.resizable }),
       podSelector: args.network.podSelector,
+      exposed: args.network.exposed?.map(({ selector: _selector, port: _port, ...planned }) => planned),
       linkAgents: args.linkAgents?.address,
       memberAgents: args.memberAgents?.address,
       conductorUrl: args.conductor.url,

@@ -10,6 +10,8 @@ export interface PodGroup {
   readonly followsChain: boolean;
   /** True if an operation is sent to the group. */
   readonly receivesLoad: boolean;
+  /** True if a `ready` request or the check of an exposed port tests the pods. */
+  readonly isRequested?: boolean;
   /** True if the pods carry traffic between other pods. Undefined if the experiment does not say. */
   readonly relays: boolean | undefined;
   readonly hasVolume: boolean;

@@ -5,6 +5,7 @@ import { logPlanSchema } from "../logs/log-format.ts";
 import { isGroupPod } from "../network/groups.ts";
 import { honestMembers, isExempt, isTwin } from "../network/validators.ts";
 import { savedPlanSchema } from "../saved/sample.ts";
+import { exposedPortSchema } from "./exposed-port.ts";
 import { type PlannedUpgrade, plannedFaultSchema, plannedUpgrade } from "./planned-faults.ts";
 
 export { endOfFault, type FaultEvidence, faultEvidenceSchema, startOfFault } from "../faults/evidence.ts";
@@ -221,6 +222,8 @@ export const runSpecSchema = z.strictObject({
       hasLeader: z.literal(true).optional(),
     })
     .optional(),
+  /** The ports that Ingresses serve. Absent if there are none, and in older specs. */
+  exposed: z.array(exposedPortSchema).optional(),
   /** The names of the user-defined checkers that evaluate this run. */
   checkers: z.array(z.string()).optional(),
   /** The load ends when a worker reports a violation. */

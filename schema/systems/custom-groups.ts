@@ -57,6 +57,8 @@ export const podGroupsOf = (section: Section): PodGroup[] =>
     replicas: group.replicas,
     followsChain: group.chain !== undefined,
     receivesLoad: destinationsIn(section).some(([, to]) => to === name),
+    isRequested:
+      Object.keys(group.ingress ?? {}).length > 0 || containersOf(group, name).some(({ ready }) => ready !== undefined),
     relays: group.relays,
     hasVolume: group.volume !== undefined,
     cpuLimit: Math.max(...containersOf(group, name).map(cpuLimitOf)),

@@ -1401,6 +1401,7 @@ graph:
               pod: member-web-0
               url: http://member-web-0.member-web.orrery-evm-stack.svc.cluster.local:3000
           experiment: evm-stack
+          exposed: [{backends: {member-web-0: http://member-web-0.member-web.orrery-evm-stack.svc.cluster.local:3000}, name: web-http}]
           faults:
             - atMs: 20000
               forMs: 12000
@@ -1477,6 +1478,8 @@ graph:
           - {ports: [{port: 53, protocol: UDP}, {port: 53, protocol: TCP}]}
           - ports: [{port: 8545, protocol: TCP}, {port: 30303, protocol: TCP}, {port: 3000, protocol: TCP}]
             to: [{podSelector: {matchLabels: {app.kubernetes.io/instance: evm-stack, app.kubernetes.io/name: custom}}}]
+          - ports: [{port: 3000, protocol: TCP}]
+            to: [{podSelector: {matchLabels: {app.kubernetes.io/instance: evm-stack, app.kubernetes.io/name: custom, orrery.dev/group: web}}}]
           - ports: [{port: 8070, protocol: TCP}]
             to: [{podSelector: {matchLabels: {app.kubernetes.io/instance: evm-stack, app.kubernetes.io/name: conductor}}}]
         ingress: []

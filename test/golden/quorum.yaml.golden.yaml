@@ -717,6 +717,7 @@ graph:
               pod: quorum-4
               url: http://quorum-4.quorum.orrery-quorum.svc.cluster.local:8545
           experiment: quorum
+          exposed: [{backends: {racecourse: http://racecourse.orrery-quorum.svc.cluster.local:3000}, name: racecourse}]
           faults: []
           logs: {containerLimitBytes: 4194304, isBestEffort: true, limitBytes: 67108864}
           operations: {contract_call: 2, contract_read: 3, private_transfer: 1, transfer: 4}
@@ -750,6 +751,8 @@ graph:
           - {ports: [{port: 53, protocol: UDP}, {port: 53, protocol: TCP}]}
           - ports: [{port: 8545, protocol: TCP}, {port: 8546, protocol: TCP}, {port: 9080, protocol: TCP}]
             to: [{podSelector: {matchLabels: {app.kubernetes.io/instance: quorum, app.kubernetes.io/name: quorum}}}]
+          - ports: [{port: 3000, protocol: TCP}]
+            to: [{podSelector: {matchLabels: {app.kubernetes.io/instance: quorum, app.kubernetes.io/name: racecourse}}}]
           - ports: [{port: 8070, protocol: TCP}]
             to: [{podSelector: {matchLabels: {app.kubernetes.io/instance: quorum, app.kubernetes.io/name: conductor}}}]
         ingress: []

@@ -59,6 +59,8 @@ describe.each(sliceOf(examples, 4))("%s", (file) => {
       if (!hasIngress && resource.urn.includes(":Ingress::")) continue;
       for (const [at, before, after] of differences(resource, onTarget.get(resource.urn), resource.name)) {
         if (anchors.some((name) => at.startsWith(name))) continue;
+        // Without the entry for the controller, Racecourse admits the drivers by their labels.
+        if (!hasIngress && /^network-racecourse-traffic\..*\.from\b/.test(at)) continue;
         // A NetworkPolicy rule that allows every address has no `from` or `to` field.
         if (/\.(from|to)$/.test(at) && after === absent && cidrs.some((cidr) => JSON.stringify(before).includes(cidr))) continue;
         expect(declared, at).toContainEqual([before, after]);

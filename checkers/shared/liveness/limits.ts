@@ -11,6 +11,9 @@ export const limits = {
   serviceDeadlineMs: 30_000,
   /** The default deadline for containers, and the default of `chain.settle`. */
   settleMs: 60_000,
+  /** The time limits for an exposed port's answer. They differ, so that a page that is merely slow does not fail. */
+  firstPageMs: 5_000,
+  lastPageMs: 15_000,
   /** The recovery phase lasts at most this many default deadlines longer than the longest deadline. */
   phaseDeadlines: 10,
 

@@ -47,7 +47,7 @@ const needed: Readonly<Record<string, Traffic>> = {
   },
   "quorum.yaml": {
     conductor: { api, quorum: "tcp 8545, tcp 8546, tcp 9080" },
-    driver: { conductor: "tcp 8070", quorum: "tcp 8545, tcp 8546, tcp 9080" },
+    driver: { conductor: "tcp 8070", quorum: "tcp 8545, tcp 8546, tcp 9080", racecourse: "tcp 3000" },
     quorum: { quorum: "tcp 30303, tcp 8545, tcp 9000, udp 30303", "quorum-bootnode": "udp 30301" },
     "quorum-bootnode": { quorum: "udp 30303" },
     racecourse: { quorum: "tcp 8545" },

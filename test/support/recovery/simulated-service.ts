@@ -7,10 +7,12 @@ import { record } from "../../../checkers/service-recovery/record.ts";
 import { recoverySettingsOf } from "../../../checkers/shared/liveness/settings.ts";
 import type { Experiment } from "../../../schema/experiment.ts";
 import { isReadyPod, type PodRecord } from "../../../schema/network/member-pods.ts";
+import type { PageAnswer } from "../../../schema/run/exposed-port.ts";
 import type { Endpoint, FaultEvidence, RunSpec } from "../../../schema/run/spec.ts";
 import { systemOf } from "../../../schema/systems/index.ts";
 import { sleepUntil } from "../../../workloads/core/clock.ts";
 import type { Connector, OperationContext, Outcome } from "../../../workloads/core/connector.ts";
+import type { requestPage } from "../../../workloads/core/page-request.ts";
 import { seededRandom } from "../../../workloads/core/random.ts";
 import { RecoveryPhase } from "../../../workloads/core/recovery-phase.ts";
 import { VirtualClock } from "../virtual-clock.ts";
@@ -43,6 +45,8 @@ export interface SimulatedService {
   respond?(request: ServiceRequest): string | undefined;
   /** Returns the ordinal that a member names as the leader, null if it knows none, or undefined if it does not answer. */
   leaderOf?(member: number, ms: number): number | null | undefined;
+  /** Returns the answer of a member's exposed port, `timeout` if it hangs, or undefined if its name does not resolve. */
+  pageOf?(member: number, ms: number): PageAnswer["status"] | undefined;
   /** The ordinal of a member that a request takes out of service. */
   readonly removed?: number;
   /** The period in which a second container of member 1 is not ready. */
@@ -99,6 +103,11 @@ function podsAt({ members = 3, unready, flapsAtMs = [] }: SimulatedService, ms: 
   });
 }
 
+const backendsOf = (members: number) =>
+  Object.fromEntries(
+    Array.from({ length: members }, (_, ordinal) => [`member-${ordinal}`, `http://member-${ordinal}`]),
+  );
+
 /** Runs the real recorder and judge of the return to normal on a virtual clock. */
 export async function judgeService(service: SimulatedService) {
   const { members = 3, perSecond = 10, seed = 1, fault = faultMs, waive = [] } = service;
@@ -107,6 +116,7 @@ export async function judgeService(service: SimulatedService) {
   const written = {
     network: { system: "kv", replicas: members },
     workload,
+    observe: {},
     faults: [],
     actions: [],
     objectives: [],
@@ -136,6 +146,7 @@ export async function judgeService(service: SimulatedService) {
     })),
     faults,
     recovery,
+    ...(service.pageOf && { exposed: [{ name: "members-http", backends: backendsOf(members) }] }),
   } as unknown as RunSpec;
   const connector = connectorOf(service, clock);
   const unreadyPods = () =>
@@ -151,8 +162,13 @@ export async function judgeService(service: SimulatedService) {
       : { pod, ordinal, role: "member", leader: leader === null ? null : `member-${leader}` };
   };
   const stop = new AbortController().signal;
-  const worker = { spec, index: 0, connector, clock, startUs: 0, stop, status };
-  const recorder = record(worker, recovery, service.leaderOf && role);
+  const worker = { spec, index: 0, connector, clock, startUs: 0, stop, over: stop, status };
+  const request: typeof requestPage = async ({ url, limitMs }) => {
+    const status = service.pageOf?.(Number(url.split("-")[1]), clock.nowUs() / 1000);
+    if (status === "timeout") await sleepUntil(clock, clock.nowUs() + 1000 * limitMs);
+    return status === undefined ? undefined : { path: "/", status };
+  };
+  const recorder = record(worker, recovery, service.leaderOf && role, request);
   const phase = new RecoveryPhase(worker, {
     plan: { spec, worker: 0, startUs: 0, endUs: 1000 * loadMs },
     watchSupply: async () => [],
@@ -190,6 +206,7 @@ export async function judgeService(service: SimulatedService) {
   const { properties } = evaluateChecker(serviceRecovery, judgement, experiment);
   return {
     properties,
+    blindSpots: judgement.blindSpots,
     verdict: decideVerdict({ failures: [], objectives: [], properties }).verdict,
     states: Object.fromEntries(properties.map(({ name, state }) => [name, state])),
     texts: Object.fromEntries(properties.map(({ name, text }) => [name, text])),

@@ -1,9 +1,10 @@
-import type { V1NetworkPolicy } from "@kubernetes/client-node";
+import type { V1ConfigMap, V1NetworkPolicy } from "@kubernetes/client-node";
 import { expect, test } from "vitest";
 import { hasPages } from "../../../../components/images.ts";
+import { unrequestedParts } from "../../../../schema/network/unrequested-parts.ts";
 import { sampleGraph } from "../../../../stacks/sample.ts";
 import { targetTraits } from "../../../../targets/registry.ts";
-import { experimentWith } from "../../../support/custom-startup.ts";
+import { experimentWith, rendered } from "../../../support/custom-startup.ts";
 
 const ports = { rpc: 80, admin: 81, discovery: "82/udp" };
 
@@ -31,6 +32,40 @@ test("only the named port is opened, also if a further container has it", async 
     ingresses: ["members-web"],
     open: [{ protocol: "TCP", port: 3000 }],
   });
+});
+
+test("a run gets the URL of every exposed pod, and its drivers may connect to them", async () => {
+  const ingress = { web: { host: "a.test", tls: {} } };
+  const { find, objects } = await rendered(
+    { groups: { app: { replicas: 2, ports: { web: 3000 }, ingress } } },
+    undefined,
+    "r",
+  );
+  const spec = JSON.parse(find<V1ConfigMap>("ConfigMap", "run-r")?.data?.["spec.json"] ?? "");
+  const backendOf = (pod: string) => [pod, `http://${pod}.member-app.orrery-x.svc.cluster.local:3000`];
+  const backends = Object.fromEntries(["member-app-0", "member-app-1"].map(backendOf));
+  expect(spec.exposed).toEqual([{ name: "app-web", host: "a.test", tls: true, backends }]);
+  const policies = objects.filter(({ kind }) => kind === "NetworkPolicy") as V1NetworkPolicy[];
+  const rules = policies.find(({ metadata }) => metadata?.labels?.["orrery.dev/run-id"] === "r")?.spec?.egress ?? [];
+  expect(rules.filter(({ ports }) => ports?.[0]?.port === 3000)).toMatchObject([
+    { to: [{ podSelector: { matchLabels: { "orrery.dev/group": "app" } } }] },
+  ]);
+});
+
+test("a pass names the groups that get no request", () => {
+  const web = { ports: { rpc: 80 } };
+  const experiment = experimentWith({
+    operations: { get: { get: "/", to: "loaded" } },
+    groups: {
+      plain: web,
+      loaded: web,
+      probed: { ...web, ready: { get: "/" } },
+      exposed: { ...web, ingress: { rpc: {} } },
+    },
+  });
+  expect(unrequestedParts(experiment, {})).toEqual([
+    "whether the group plain works: no operation, `chain`, `ready` or `ingress` tests that",
+  ]);
 });
 
 test.each([

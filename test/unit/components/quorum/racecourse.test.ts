@@ -4,6 +4,7 @@ import { groupKey } from "../../../../components/kubernetes/identity.ts";
 import { deriveAccounts } from "../../../../nodes/racecourse/accounts.ts";
 import { parseSettings } from "../../../../nodes/racecourse/settings.ts";
 import { defineExperiment } from "../../../../schema/load.ts";
+import { unrequestedParts } from "../../../../schema/network/unrequested-parts.ts";
 import { sampleGraph } from "../../../../stacks/sample.ts";
 import { objectsOf } from "../../../support/graph.ts";
 
@@ -34,6 +35,22 @@ describe("the racecourse web app of a quorum network", () => {
   test("is not deployed unless the experiment enables it", async () => {
     const names = [...(await objectsWith()).keys()].filter((name) => name.includes("racecourse"));
     expect(names).toEqual([]);
+  });
+
+  test("is requested through its Service in a run, and is otherwise named as unseen", async () => {
+    const experiment = experimentWith({});
+    const objects = objectsOf(await sampleGraph(experiment, { run: "r" }));
+    const spec = JSON.parse(dataOf(objects.get("ConfigMap run-r"))["spec.json"] ?? "");
+    const backends = { racecourse: "http://racecourse.orrery-quorum.svc.cluster.local:3000" };
+    expect(spec.exposed).toEqual([{ name: "racecourse", backends }]);
+    expect(unrequestedParts(experiment, spec)).toEqual([]);
+    expect(unrequestedParts(experiment, {})).toEqual(["whether racecourse works: its page was not requested"]);
+  });
+
+  test("admits the drivers on a target without an ingress controller", async () => {
+    const graph = await sampleGraph(experimentWith({}));
+    const policy = graph.find(({ name }) => name === "network-racecourse-traffic");
+    expect(JSON.stringify(policy?.inputs.spec)).toContain('"app.kubernetes.io/name":"driver"');
   });
 
   test("receives the node URLs in environment variables that the server can parse, and its key in a Secret", async () => {
