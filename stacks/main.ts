@@ -58,5 +58,5 @@ const simulation = new JudgedSimulation(
   async () => ({ request, loaded, checked }),
 );
 
-export const { namespace, endpoints, members, readyReplicas, conductor, urls } = simulation;
+export const { namespace, endpoints, members, readyReplicas, conductor, urls, ingressAddress } = simulation;
 export const { verdict, conclusion, metrics, report } = simulation;

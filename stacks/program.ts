@@ -25,8 +25,8 @@ export async function deployExperiment(loaded: LoadedExperiment, more: Pick<Netw
   await AsyncComponent.finished(network).catch((error: Error) =>
     Promise.reject(error instanceof pulumi.RunError ? (error.cause ?? error) : error),
   );
-  const { namespace, endpoints, members, readyReplicas, conductor, urls } = network;
-  return { namespace, endpoints, members, readyReplicas, conductor, urls };
+  const { namespace, endpoints, members, readyReplicas, conductor, urls, ingressAddress } = network;
+  return { namespace, endpoints, members, readyReplicas, conductor, urls, ingressAddress };
 }
 
 const clusterKeys = ["target", "context", "images", "options"];

@@ -1,8 +1,9 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import { ApiException, type KubeConfig, NetworkingV1Api, type V1Ingress } from "@kubernetes/client-node";
 import { findRival, hasPlaceholder, routesWithoutHost } from "../components/kubernetes/ingress-hosts.ts";
 import { withClusterErrors } from "./kube-client.ts";
 
-/** Lists objects of the whole cluster. The list is empty for a user who is restricted to some namespaces. */
+/** Lists objects. The list is empty for a user who may not list them, such as one who is restricted to some namespaces. */
 export const listIfAllowed = <Item>(config: KubeConfig, list: (api: NetworkingV1Api) => Promise<{ items: Item[] }>) =>
   withClusterErrors(config, async (): Promise<Item[]> => {
     try {
@@ -16,6 +17,26 @@ export const listIfAllowed = <Item>(config: KubeConfig, list: (api: NetworkingV1
 export const listIngresses = (config: KubeConfig): Promise<V1Ingress[]> =>
   listIfAllowed(config, (api) => api.listIngressForAllNamespaces());
 
+export const listIngressesIn = (config: KubeConfig, namespace: string): Promise<V1Ingress[]> =>
+  listIfAllowed(config, (api) => api.listNamespacedIngress({ namespace }));
+
+/** Returns the IP address or the host name that a controller has assigned to an Ingress. */
+export function controllerAddressOf({ status }: V1Ingress): string | undefined {
+  const [assigned] = status?.loadBalancer?.ingress ?? [];
+  return assigned?.ip ?? assigned?.hostname;
+}
+
+/** Returns the address of a namespace's Ingresses, or undefined if no controller has assigned one within the limit. */
+export async function waitForControllerAddress(config: KubeConfig, namespace: string, limitMs: number) {
+  const deadlineMs = Date.now() + limitMs;
+  for (;;) {
+    const ingresses = await listIngressesIn(config, namespace);
+    const [address] = ingresses.flatMap((ingress) => controllerAddressOf(ingress) ?? []);
+    if (address !== undefined || ingresses.length === 0 || Date.now() >= deadlineMs) return address;
+    await sleep(1_000);
+  }
+}
+
 /**
  * Reads the URL of an Ingress: its host, or else the address that its controller has assigned.
  *
@@ -26,8 +47,8 @@ export async function readIngressUrl(config: KubeConfig, namespace: string, name
   const api = config.makeApiClient(NetworkingV1Api);
   const [ingress] = (await api.listNamespacedIngress({ namespace, fieldSelector: `metadata.name=${name}` })).items;
   if (ingress === undefined || hasPlaceholder(ingress)) return undefined;
-  const [assigned] = ingress.status?.loadBalancer?.ingress ?? [];
-  const host = assigned && (ingress.spec?.rules?.[0]?.host ?? assigned.ip ?? assigned.hostname);
+  const address = controllerAddressOf(ingress);
+  const host = address && (ingress.spec?.rules?.[0]?.host ?? address);
   const url = host && `${ingress.spec?.tls === undefined ? "http" : "https"}://${host}/`;
   const routes = routesWithoutHost(ingress);
   if (url === undefined || routes.length === 0) return { url };

@@ -34,7 +34,7 @@ export async function ensureIngress(
     }
     await waitForRollout(config.makeApiClient(AppsV1Api), signal);
   };
-  const detail = () => `class ${ingressClass}`;
+  const detail = () => `Traefik; its IngressClass is named ${ingressClass}`;
   await runTask(progress, "ingress controller", deploy, { detail }).catch((error: unknown) => {
     signal?.throwIfAborted();
     throw new EnvironmentError(

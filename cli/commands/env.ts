@@ -1,11 +1,17 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { Command } from "commander";
-import { preparePulumi } from "../../engine/run/prepare/target.ts";
+import { chooseTarget, preparePulumi } from "../../engine/run/prepare/target.ts";
+import { runningCluster } from "../../targets/registry.ts";
 import { ifMissing } from "../../toolchain/files.ts";
 import { isExecutable, searchPath } from "../../toolchain/find-program.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
-import { type CommonOptions, openSession } from "../terminal/session.ts";
+import type { Console } from "../terminal/console.ts";
+import { type CommonOptions, openSession, targetCommand } from "../terminal/session.ts";
+
+interface EnvOptions extends CommonOptions {
+  readonly tools?: boolean;
+  readonly kubeconfig?: boolean;
+}
 
 const yamlHost = "pulumi-language-yaml";
 
@@ -17,14 +23,24 @@ async function lacksYamlHost(env: NodeJS.ProcessEnv): Promise<boolean> {
   return !found.includes(true);
 }
 
+/** Returns the kubeconfig of the target's cluster. Setting it is optional, because it also redirects Pulumi's default provider. */
+async function kubeconfigOf(options: EnvOptions, console: Console): Promise<string> {
+  const { name, settings } = await chooseTarget(options);
+  const { kubeconfig, context } = await runningCluster(name, settings);
+  const { readKubeconfig } = await import("../../targets/kube-client.ts"); // The Kubernetes client loads slowly.
+  if (readKubeconfig(kubeconfig).getCurrentContext() !== context)
+    console.warn(`the kubeconfig has another current context, so use \`kubectl --context ${context}\`.`);
+  return kubeconfig;
+}
+
 /** `eval "$(orrery env)"`: sets the environment variables that the `pulumi` CLI needs to work on Orrery's stacks. */
-export const command = new Command()
+export const command = targetCommand()
   .option(
     "--tools",
     "only put Pulumi and its Kubernetes plugin on the PATH, and keep your own login and secrets provider",
   )
-  .option("--json", "print the result as JSON")
-  .action(async (options: CommonOptions & { readonly tools?: boolean }) => {
+  .option("--kubeconfig", "also set KUBECONFIG to the running cluster of the target, for kubectl")
+  .action(async (options: EnvOptions) => {
     const session = openSession(options);
     const { markIfStopped } = await import("../../local/cluster/index.ts");
     await markIfStopped(OrreryHome.fromEnvironment());
@@ -38,6 +54,7 @@ export const command = new Command()
     const env = Object.fromEntries(
       Object.entries(all).filter(([name]) => !(options.tools && name.startsWith("PULUMI_"))),
     );
+    if (options.kubeconfig) env.KUBECONFIG = await kubeconfigOf(options, session.console);
     const lines = Object.entries(env).map(([name, value]) => `export ${name}='${value.replaceAll("'", `'\\''`)}'`);
     // Pulumi would prefer this variable to the passphrase stored in ORRERY_HOME.
     const unsetPassphrase = options.tools ? [] : ["unset PULUMI_CONFIG_PASSPHRASE"];

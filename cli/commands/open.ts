@@ -13,6 +13,7 @@ import {
 } from "../../engine/network/cluster/deployed-pods.ts";
 import { forwardPort, type PodPort } from "../../engine/network/cluster/forward.ts";
 import { ingressAddress } from "../../engine/network/cluster/ingress-address.ts";
+import { formatRoute, readIngressRoutes } from "../../engine/network/cluster/ingress-routes.ts";
 import { isReady, readyPodsOf } from "../../engine/network/cluster/pods.ts";
 import { EnvironmentError, fileInputError } from "../../schema/errors.ts";
 import { systems } from "../../schema/systems/index.ts";
@@ -117,17 +118,22 @@ async function openPage(
   const service = await findService(config, page, experiment);
   const namespace = service.metadata?.namespace ?? "";
   const served = await ingressAddress(config, namespace, page.name);
+  const routes = (await readIngressRoutes(config, namespace)).filter((route) => route.service === page.name);
+  const found = { namespace, ingressAddress: routes[0]?.address };
+  for (const route of routes) console.info(formatRoute(route));
   if (served !== undefined) {
-    console.result(served, { url: served, namespace });
+    console.result(served, { url: served, ...found, forwarded: false });
     if (options.browser && console.terminal) openInBrowser(served, console);
     return;
   }
   const pod = await readyPod(config, service);
+  const reason = routes.length === 0 ? `because no Ingress serves ${page.name}` : "which bypasses the Ingress";
+  console.info(`forwarding a local port to ${pod.pod}, ${reason}`);
   await forwardUntilInterrupted(config, pod, options, session, async (url) => {
     const withoutUi = page.name === "jaeger" ? await jaegerWithoutUi(url, service) : undefined;
     if (withoutUi !== undefined) console.warn(withoutUi.warning);
     const address = withoutUi?.queryUrl ?? url;
-    console.result(address, { url: address, namespace });
+    console.result(address, { url: address, ...found, forwarded: true });
     if (options.browser && console.terminal && withoutUi === undefined) openInBrowser(address, console);
   });
 }

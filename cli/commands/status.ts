@@ -1,5 +1,6 @@
 import { ApiException, type CoreV1Api } from "@kubernetes/client-node";
 import { z } from "zod";
+import { formatRoute, readIngressRoutes } from "../../engine/network/cluster/ingress-routes.ts";
 import { currentMembers, formatMemberStatuses, memberStatuses } from "../../engine/network/cluster/member-status.ts";
 import { findStack, locateStack } from "../../engine/network/pulumi/find-stack.ts";
 import { fileInputError } from "../../schema/errors.ts";
@@ -13,7 +14,7 @@ import { type CommonOptions, deployedArgumentHelp, deployedCommand, openSession 
 
 const outputsSchema = z.object({ namespace: z.string(), members: z.array(endpointSchema) });
 
-/** `orrery status <experiment>`: shows the status of each member of a deployed network. */
+/** `orrery status <experiment>`: shows the status of each member of a deployed network, and its Ingresses. */
 export const command = deployedCommand()
   .argument("<experiment>", deployedArgumentHelp)
   .action(async (experiment: string, options: CommonOptions) => {
@@ -42,7 +43,9 @@ export const command = deployedCommand()
     );
     if (shared !== undefined) session.console.warn(shared);
     const ready = statuses.filter((member) => member.ready).length;
-    session.console.result(formatMemberStatuses(statuses), { stack: stack.name, namespace, ready, members: statuses });
+    const ingresses = await readIngressRoutes(config, namespace);
+    const text = [formatMemberStatuses(statuses), ...ingresses.map(formatRoute)].join("\n");
+    session.console.result(text, { stack: stack.name, namespace, ready, members: statuses, ingresses });
   });
 
 /**

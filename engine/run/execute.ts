@@ -3,6 +3,7 @@ import { messageOf } from "../../schema/errors.ts";
 import type { Environment } from "../../schema/results/environment.ts";
 import { coreApi, kubeConfigOf } from "../../targets/kube-client.ts";
 import type { ReadyCluster } from "../../targets/module.ts";
+import { reportIngressRoutes } from "../network/cluster/ingress-routes.ts";
 import type { RunHost } from "./deploy/run-deployment.ts";
 import { RunDeployment } from "./deploy/run-deployment.ts";
 import { collectAndJudge, importJudge } from "./finish.ts";
@@ -38,6 +39,9 @@ export async function executeOnHost(host: RunHost, request: HostedRun): Promise<
     // Deploy.
     const conductor = createConductorClient(connection, loaded.experiment.name, run, await host.rootSecret());
     const loadStarted = new AbortController();
+    loadStarted.signal.addEventListener("abort", () => {
+      void reportIngressRoutes(kubeConfigOf(connection), loaded.experiment, reporter);
+    });
     // The judge loads while the drivers start. The later import reports any error.
     const deployed = deployment.execute(loadStarted.signal, () => void importJudge().catch(() => undefined));
 

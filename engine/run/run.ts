@@ -8,7 +8,9 @@ import { resolve } from "node:path";
 import { uncollectedRuns } from "../../analysis/results/run-folders.ts";
 import { EnvironmentError, messageOf } from "../../schema/errors.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
+import { kubeConfigOf } from "../../targets/kube-client.ts";
 import { requireWritable } from "../../toolchain/file-errors.ts";
+import { reportIngressRoutes } from "../network/cluster/ingress-routes.ts";
 import type { StackLocks } from "../network/locks.ts";
 import { requireWritableProject } from "../network/pulumi/project.ts";
 import type { Session } from "../session.ts";
@@ -40,6 +42,7 @@ export async function deployNetwork(
 ): Promise<ReadyStack> {
   const ready = await setUp(loaded, { drift: "allow", ...options }, locks, session);
   await deploy({ ...session, stack: ready.stack, connection: ready.target.connection, loaded });
+  await reportIngressRoutes(kubeConfigOf(ready.target.connection), loaded.experiment, session.reporter);
   return ready;
 }
 

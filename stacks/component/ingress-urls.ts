@@ -34,6 +34,26 @@ export function ingressUrls(network: DeclaredNetwork): pulumi.Output<Record<stri
     .apply((all): Record<string, string> => Object.fromEntries(all.filter(([, url]) => url !== undefined)));
 }
 
+/** The time that a controller gets once the network is ready. An update does not need the address of a named host. */
+const laterAddressLimitMs = 10_000;
+
+/** Returns the address that the controller has assigned to the network's Ingresses, or an empty string if there is none. */
+export function ingressAddressOf(network: DeclaredNetwork): pulumi.Output<string> {
+  const ids = network.children.flatMap(({ resource }) =>
+    k8s.networking.v1.Ingress.isInstance(resource) ? [resource.id] : [],
+  );
+  if (ids.length === 0) return pulumi.output("");
+  return pulumi.all([network.readyReplicas, pulumi.all(ids)]).apply(async () => {
+    const cluster = await clusterOf(network.target);
+    if (cluster === undefined) return "";
+    // The Kubernetes client loads slowly.
+    const config = (await import("../../targets/kube-client.ts")).kubeConfigOf(cluster);
+    const { waitForControllerAddress } = await import("../../targets/ingress-url.ts");
+    const limitMs = pulumi.runtime.isDryRun() ? 0 : laterAddressLimitMs;
+    return (await waitForControllerAddress(config, namespaceOf(network.plan.experiment.name), limitMs)) ?? "";
+  });
+}
+
 /** Waits for the address of an Ingress without a host. Pulumi does not, because a missing address must not fail the update. */
 async function assignedUrl({ target, plan }: DeclaredNetwork, ingress: pulumi.Resource, name: string) {
   const cluster = await clusterOf(target);

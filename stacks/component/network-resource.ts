@@ -6,7 +6,7 @@ import { systemOf } from "../../schema/systems/index.ts";
 import type { ComponentSteps } from "./async-component.ts";
 import { AsyncComponent } from "./async-component.ts";
 import type { DeclaredNetwork } from "./declare-network.ts";
-import { ingressUrls } from "./ingress-urls.ts";
+import { ingressAddressOf, ingressUrls } from "./ingress-urls.ts";
 
 /** The outputs of a deployed network. */
 export class NetworkResource<Data extends DeclaredNetwork = DeclaredNetwork> extends AsyncComponent<Data> {
@@ -29,6 +29,8 @@ export class NetworkResource<Data extends DeclaredNetwork = DeclaredNetwork> ext
   readonly statefulSets = this.output((network) => childrenOf(network, k8s.apps.v1.StatefulSet));
   /** The URLs that Ingresses serve, by the name of the Service, such as `web-http` for the port `http` of the group `web`. */
   readonly urls = this.output(ingressUrls);
+  /** The IP address or host name of the ingress controller, for DNS records. It is empty unless an Ingress has an address. */
+  readonly ingressAddress = this.output(ingressAddressOf);
 
   constructor(type: string, name: string, steps: ComponentSteps<Data>, opts?: pulumi.ComponentResourceOptions) {
     super(type, name, steps, opts);

@@ -138,6 +138,8 @@ describe.skipIf(!cluster.available || !browser.available)("the Pulumi tutorial",
     expect(await runNextBlock()).toMatch(/the update failed\n.*failed because transfer\.latency\.max/s);
     const urls = JSON.parse(await inShell("pulumi stack output urls"));
     expect(urls).toEqual({ "rpc-rpc": "http://rpc.testnet.test/", "web-http": url });
+    const address = new URL(url).host;
+    expect((await inShell("pulumi stack output ingressAddress")).trim()).toBe(address);
 
     const socket = new WebSocket(url.replace("http", "ws"), { headers: { host: "rpc.testnet.test" } });
     await once(socket, "open");

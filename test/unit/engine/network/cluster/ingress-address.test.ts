@@ -4,6 +4,8 @@ import type { AddressInfo } from "node:net";
 import { KubeConfig } from "@kubernetes/client-node";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { ingressAddress } from "../../../../../engine/network/cluster/ingress-address.ts";
+import { formatRoute, readIngressRoutes } from "../../../../../engine/network/cluster/ingress-routes.ts";
+import { waitForControllerAddress } from "../../../../../targets/ingress-url.ts";
 
 /** This server acts both as the API server that lists Ingress objects and as the backend of the Ingress. */
 let server: Server;
@@ -64,4 +66,19 @@ test.each([
   expect(await ingressAddress(config, "ns", "web")).toMatch(
     new RegExp(`^http://(127\\.0\\.0\\.1|localhost):${port}/$`),
   );
+});
+
+test.each([
+  [undefined, "192.0.2.1", ["Ingress web: http://192.0.2.1/"]],
+  [
+    "a.test",
+    "192.0.2.1",
+    ["Ingress web: http://a.test/ at 192.0.2.1; without DNS: curl --connect-to ::192.0.2.1: http://a.test/"],
+  ],
+  ["a.test", undefined, ["Ingress web: http://a.test/; no ingress controller has given it an address yet"]],
+  ["a.copy.invalid", "192.0.2.1", []],
+])("an Ingress with the host %s and the address %s is shown as %j", async (host, ip, lines) => {
+  items = [ingress(host, ip === undefined ? [] : [{ ip }])];
+  expect((await readIngressRoutes(config, "other")).map(formatRoute)).toEqual(lines);
+  expect(await waitForControllerAddress(config, "other", 0)).toBe(ip);
 });
