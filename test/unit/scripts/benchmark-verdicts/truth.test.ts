@@ -21,6 +21,7 @@ function stuttering(changes: Partial<DrawnDamage> = {}): Scenario {
     defect: null,
     unknownOutcomes: null,
     clusterOutage: null,
+    silence: { missedTurnMs: 0, losesKey: false },
     design: { ...design, blockMs: 500, intervals: "regular", blocks: "always", pauseMs: 0, closesAtQuorum: false },
     experiment: { ...experiment, measureSeconds: 200, faults: [], upgradeStart: null },
     damage: {
