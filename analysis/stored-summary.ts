@@ -3,10 +3,16 @@ import { join } from "node:path";
 import { strictViolationOf } from "../schema/checkers/registry.ts";
 import { type Summary, summarySchema } from "../schema/results/summary.ts";
 
+/**
+ * The summary of a run's original files, with its secrets redacted. The file exists only if the redacted files lead to
+ * other results, as when a custom checker compares a response with a secret value.
+ */
+export const originalSummaryFile = "original-summary.json";
+
 /** Reads the summary of a run folder. Returns undefined if it is missing or unreadable. */
-export async function readSummary(runFolder: string): Promise<Summary | undefined> {
+export async function readSummary(runFolder: string, file = "summary.json"): Promise<Summary | undefined> {
   try {
-    return summarySchema.parse(JSON.parse(await readFile(join(runFolder, "summary.json"), "utf8")));
+    return summarySchema.parse(JSON.parse(await readFile(join(runFolder, file), "utf8")));
   } catch {
     // The summary is missing, damaged or from another version. It can be recomputed from the raw results.
     return undefined;
@@ -44,4 +50,25 @@ export function haveSameOutcome(one: Summary, other: Summary): boolean {
     ]),
   );
   return first === second;
+}
+
+/** Returns true if two summaries have the same outcome, the same metrics and the same state of each property. */
+export function hasSameResults(one: Summary, other: Summary): boolean {
+  const [first, second] = [one, other].map(({ metrics, properties }) =>
+    JSON.stringify([metrics, properties?.map(({ state }) => state)]),
+  );
+  return first === second && haveSameOutcome(one, other);
+}
+
+/** Returns the summary of a run's original files. It is the computed one, unless redaction has changed the evidence. */
+export async function summaryOfOriginals(runFolder: string, computed: Summary): Promise<Summary> {
+  const original = await readSummary(runFolder, originalSummaryFile);
+  if (original === undefined) return computed;
+  if (isDamaged(computed) || objectivesKey(original) === objectivesKey(computed)) return original;
+  const reason = {
+    check: "results-mismatch",
+    text: "The objectives have changed since the run, whose evidence includes secret values that were not stored.",
+    fix: "Run the experiment again.",
+  };
+  return { ...original, verdict: "invalid", reasons: [reason] };
 }

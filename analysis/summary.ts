@@ -36,7 +36,7 @@ import { failingOperations, impliedSuccessObjectives } from "./metrics/success.t
 import { referenceOf } from "./metrics/system-metrics.ts";
 import { judgeObjectives, mayNeedFault } from "./objectives.ts";
 import { type RunData, readRun, type WorkerData } from "./results/read-run.ts";
-import { haveSameOutcome, isStoredVerdictValid, readSummary } from "./stored-summary.ts";
+import { haveSameOutcome, isStoredVerdictValid, readSummary, summaryOfOriginals } from "./stored-summary.ts";
 import { decideVerdict, isFailingProperty } from "./verdict.ts";
 import { writeAtomically } from "./write-atomically.ts";
 
@@ -78,7 +78,7 @@ export async function analyseRun(runFolder: string): Promise<Analysis> {
     (sum, { judgement }) => judgement.amend?.(sum) ?? sum,
     summarySchema.parse(summaryOf(data, whole)),
   );
-  const recomputed = summarySchema.parse(amended);
+  const recomputed = await summaryOfOriginals(runFolder, summarySchema.parse(amended));
   const found = await readSummary(runFolder);
   const earlier = found !== undefined && isStoredVerdictValid(found, recomputed) ? found : undefined;
   const summary =

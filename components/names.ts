@@ -13,5 +13,8 @@ export const agentName = "fault-agent";
  */
 export const agentNamespaceOf = (namespace: string): string => `${namespace}-faults`;
 
+/** The start of the names under which a user's Secrets are copied into the namespace. */
+export const secretCopyPrefix = "secret-";
+
 /** The folder in which the drivers and the conductor find the network's credentials. */
 export const credentialsPath = "/run/orrery/credentials";

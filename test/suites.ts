@@ -360,7 +360,7 @@ export const suites = {
     level: "all",
     include: e2e("diagnostics"),
     setup: ["cluster"],
-    covers: ["workloads/conductor/{logs,capture,diagnostics.ts}", "schema/capture", "engine/run/collect"],
+    covers: ["workloads/conductor/{logs,capture,diagnostics.ts}", "schema/capture", "engine/{run/collect,redaction}"],
   },
   "container-faults": {
     level: "all",

@@ -58,12 +58,16 @@ class PatternCounter {
   count = 0;
   readonly first: LogLine[] = [];
   problem: string | undefined;
-  readonly #matches: (line: string) => boolean;
+  readonly #matches: (line: LogLine) => boolean;
   readonly #batchMs: number;
   #remainingMs: number;
 
   constructor(pattern: string | RegExp, { batchMs, totalMs }: typeof defaultLimits) {
-    this.#matches = lineMatcher(pattern);
+    const matches = lineMatcher(pattern);
+    this.#matches = ({ text, originalMatches }) =>
+      originalMatches !== undefined && Object.hasOwn(originalMatches, String(pattern))
+        ? originalMatches[String(pattern)] === true
+        : matches(text);
     this.#batchMs = batchMs;
     this.#remainingMs = totalMs;
   }
@@ -73,7 +77,7 @@ class PatternCounter {
     const startMs = performance.now();
     try {
       const limitMs = Math.min(this.#batchMs, this.#remainingMs);
-      const found = withTimeLimit(limitMs, () => lines.filter(({ text }) => this.#matches(text)));
+      const found = withTimeLimit(limitMs, () => lines.filter(this.#matches));
       this.count += found.length;
       this.first.push(...found.slice(0, maxExampleLines - this.first.length));
     } catch (error) {

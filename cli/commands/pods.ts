@@ -6,6 +6,7 @@ import {
   selectPod,
 } from "../../engine/network/cluster/deployed-pods.ts";
 import { containerStatusesOf, describePod, podLines } from "../../engine/network/cluster/pod-text.ts";
+import { redactionOf } from "../../engine/redaction/redacted-session.ts";
 import { visibleText } from "../../schema/logs/line-matcher.ts";
 import { apiErrorText, coreApi, withClusterErrors } from "../../targets/kube-client.ts";
 import { type CommandSession, deployedCommand, experimentOption, openSession } from "../terminal/session.ts";
@@ -37,7 +38,8 @@ async function describePods(config: KubeConfig, pods: readonly V1Pod[]) {
   for (const [namespace, own] of Map.groupBy(pods, (pod) => podAddress(pod).namespace)) {
     const request = { namespace, fieldSelector: "type=Warning" };
     const { items } = await withClusterErrors(config, () => coreApi(config).listNamespacedEvent(request));
-    described.push(...own.map((pod) => describePod(pod, items)));
+    const texts = own.map((pod) => describePod(pod, items));
+    described.push(...(await redactionOf({ config, namespace }).redact(texts)));
   }
   return described;
 }
@@ -58,5 +60,5 @@ async function readLogs(config: KubeConfig, pod: V1Pod, { console }: CommandSess
       console.warn(`cannot read a log of container ${source.container}: ${apiErrorText(error)}`);
     }
   }
-  return logs;
+  return await redactionOf({ config, namespace }).redact(logs);
 }

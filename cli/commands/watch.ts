@@ -1,13 +1,16 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { createLogUpdate } from "log-update";
+import { namespaceOf } from "../../components/names.ts";
 import { findStack, locateStack, onlyStack } from "../../engine/network/pulumi/find-stack.ts";
 import type { ExperimentStack } from "../../engine/network/pulumi/stack.ts";
 import { storedSettings } from "../../engine/network/pulumi/stack-file.ts";
+import { redactionOf } from "../../engine/redaction/redacted-session.ts";
 import { type ConductorClient, createConductorClient } from "../../engine/run/load/conductor-client.ts";
 import type { LiveView } from "../../engine/run/load/live-view.ts";
 import { describeLive, liveView, smoothRates } from "../../engine/run/load/live-view.ts";
 import { fileInputError, RunFailure } from "../../schema/errors.ts";
 import type { RunSpec } from "../../schema/run/spec.ts";
+import { kubeConfigOf } from "../../targets/kube-client.ts";
 import { renderLive } from "../terminal/live.ts";
 import { streamClosedSignal } from "../terminal/pipes.ts";
 import { type CommonOptions, deployedArgumentHelp, deployedCommand, openSession } from "../terminal/session.ts";
@@ -32,15 +35,23 @@ export const command = deployedCommand()
     }
   });
 
-/** Returns a conductor client for the stack's current run. */
-async function conductorOfStack(stack: ExperimentStack): Promise<ConductorClient> {
+/** A run's Secrets exist before its conductor knows the run, so they are rarely read again. */
+const maxSecretsAgeMs = 60_000;
+
+/** Returns a conductor client for the stack's current run. Its statuses are redacted. */
+async function conductorOfStack(stack: ExperimentStack): Promise<Pick<ConductorClient, "status" | "spec">> {
   const settings = await storedSettings(stack.name);
   const run = settings.activeRun ?? settings.run;
   if (run === undefined) {
     throw fileInputError("", `stack ${stack.name} has no run.`, "Start one with `orrery run` in another terminal.");
   }
   const { connection, experiment } = await locateStack(stack);
-  return createConductorClient(connection, experiment, run, await stack.rootSecret());
+  const conductor = createConductorClient(connection, experiment, run, await stack.rootSecret());
+  const redaction = redactionOf({ config: kubeConfigOf(connection), namespace: namespaceOf(experiment) });
+  return {
+    status: () => conductor.status().then((status) => status && redaction.redact(status, maxSecretsAgeMs)),
+    spec: () => conductor.spec(),
+  };
 }
 
 /** An output that displays the live view of a run, such as a terminal or a stream. */

@@ -5,9 +5,8 @@ import { variableSecretsIn } from "../../schema/systems/custom-containers.ts";
 import { copySecret } from "../kubernetes/copy-secret.ts";
 import type { Program } from "../kubernetes/program.ts";
 import { shortHash } from "../kubernetes/short-hash.ts";
+import { secretCopyPrefix } from "../names.ts";
 import type { NetworkArgs } from "../network-handle.ts";
-
-export const secretCopyPrefix = "secret-";
 
 /**
  * Maps the path of each Secret that any version of the pods reads to the name of its copy in the experiment's

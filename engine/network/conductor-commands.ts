@@ -8,6 +8,7 @@ import { EnvironmentError, RunFailure } from "../../schema/errors.ts";
 import type { Experiment } from "../../schema/experiment.ts";
 import { runTokenHeader } from "../../schema/run/conductor-api.ts";
 import { endpointSchema, type RunSpec } from "../../schema/run/spec.ts";
+import { redactionOf } from "../redaction/redacted-session.ts";
 import { conductorServicePort, sendProxiedRequest } from "./cluster/proxied-request.ts";
 import type { ExperimentStack } from "./pulumi/stack.ts";
 
@@ -42,9 +43,8 @@ export async function conductorPoster(
         `An earlier version of Orrery deployed ${stack.name}.`,
         "Run `orrery up` first, which keeps the data.",
       );
-    throw new RunFailure(
-      `the conductor in ${namespace} answered ${status} for ${path}: ${body.toString().slice(0, 300)}`,
-    );
+    const text = await redactionOf({ config, namespace }).redact(body.toString());
+    throw new RunFailure(`the conductor in ${namespace} answered ${status} for ${path}: ${text.slice(0, 300)}`);
   };
 }
 

@@ -4,17 +4,18 @@ import type { Environment } from "../../schema/results/environment.ts";
 import { coreApi, kubeConfigOf } from "../../targets/kube-client.ts";
 import type { ReadyCluster } from "../../targets/module.ts";
 import { reportIngressRoutes } from "../network/cluster/ingress-routes.ts";
+import { type Redacted, withRedaction } from "../redaction/redacted-session.ts";
 import type { RunHost } from "./deploy/run-deployment.ts";
 import { RunDeployment } from "./deploy/run-deployment.ts";
 import { collectAndJudge, importJudge } from "./finish.ts";
 import { describeRun } from "./journal/description.ts";
-import type { RunJournal } from "./journal/journal.ts";
+import { type RunJournal, redactedJournal } from "./journal/journal.ts";
 import { projectCommit } from "./journal/project-commit.ts";
 import { recordPods } from "./journal/record-pods.ts";
 import type { RunOutcome } from "./judge/judge.ts";
 import { createConductorClient } from "./load/conductor-client.ts";
 import { superviseLoad } from "./load/load.ts";
-import type { RunContext, RunRequest } from "./request.ts";
+import { placeOf, type RunContext, type RunRequest } from "./request.ts";
 
 export interface HostedRun extends RunContext, Pick<RunRequest, "drift"> {
   readonly target: ReadyCluster;
@@ -25,6 +26,16 @@ export interface HostedRun extends RunContext, Pick<RunRequest, "drift"> {
 
 /** Runs the deploy, load, collect and judge stages, and records their progress in the run's journal. */
 export async function executeOnHost(host: RunHost, request: HostedRun): Promise<RunOutcome> {
+  try {
+    return await withRedaction(request, placeOf(request), (redacted) =>
+      executeStages(host, { ...redacted, journal: redactedJournal(request.journal, redacted.redaction) }),
+    );
+  } finally {
+    request.journal.close();
+  }
+}
+
+async function executeStages(host: RunHost, request: HostedRun & Redacted): Promise<RunOutcome> {
   const { loaded, run, journal, reporter } = request;
   const { connection } = request.target;
   const description = describeRun(loaded, request.target, {
@@ -67,6 +78,5 @@ export async function executeOnHost(host: RunHost, request: HostedRun): Promise<
   } finally {
     recording.abort();
     await deployment.close(hasSucceeded);
-    journal.close();
   }
 }

@@ -4,6 +4,7 @@ import { RunFailure } from "../../schema/errors.ts";
 import { fileError } from "../../toolchain/file-errors.ts";
 import { retryClusterRequest } from "../network/cluster/retry.ts";
 import { hasJob } from "../network/cluster/run-objects.ts";
+import { type Redacted, withRedaction } from "../redaction/redacted-session.ts";
 import type { EndedRun } from "./collect/collect.ts";
 import { collect } from "./collect/collect.ts";
 import type { RunDescription } from "./journal/description.ts";
@@ -20,7 +21,7 @@ import { placeOf, retryOptions, warnWhereResultsAre } from "./request.ts";
 /** These modules are imported lazily, because they load slowly. */
 export const importJudge = () => Promise.all([import("./judge/judge.ts"), import("./collect/diagnostics.ts")]);
 
-export async function collectAndJudge(request: RunContext, conductor: ConductorClient, ended: EndedRun) {
+export async function collectAndJudge(request: RunContext & Redacted, conductor: ConductorClient, ended: EndedRun) {
   try {
     const collected = await collect(request, conductor, ended);
     const [{ judgeRun }, { collectDiagnostics }] = await importJudge();
@@ -40,7 +41,10 @@ export async function collectAndJudge(request: RunContext, conductor: ConductorC
  * @returns undefined if the conductor does not know the run, or the run never started, was aborted or has lost its drivers
  * @throws ServiceUnreachable if the conductor does not respond
  */
-export async function finishRun(request: RunContext, description: RunDescription): Promise<RunOutcome | undefined> {
+export const finishRun = (request: RunContext, description: RunDescription): Promise<RunOutcome | undefined> =>
+  withRedaction(request, placeOf(request), (redacted) => awaitAndJudge(redacted, description));
+
+async function awaitAndJudge(request: RunContext & Redacted, description: RunDescription) {
   const retry = { ...retryOptions(request), forMs: 60_000 };
   const conductor = await retryClusterRequest(() => findConductor(placeOf(request), request.run), retry);
   if (conductor === undefined) return undefined;

@@ -35,8 +35,8 @@ export interface RunContext extends Session {
   readonly run: string;
   /** Results folder. */
   readonly results: string;
-  /** Values besides those in the namespace's Secrets that the results must not contain. */
-  readonly secrets?: readonly string[];
+  /** The names of images that are secret inputs of a Pulumi program. */
+  readonly secretImages?: readonly string[];
   /** Returns true if the network is certain to be destroyed after a run with this result, so that diagnostics may harm it. */
   readonly isDestroyedAfter?: (summary: Summary) => boolean;
   /** Returns the highest number of other networks that the command has had during the run. */

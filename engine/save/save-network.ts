@@ -16,6 +16,7 @@ import { coreApi, kubeConfigOf } from "../../targets/kube-client.ts";
 import { hasUpgradedMembers } from "../network/pulumi/namespaces.ts";
 import { RunLock } from "../network/pulumi/run-lock.ts";
 import type { ExperimentStack } from "../network/pulumi/stack.ts";
+import { withRedaction } from "../redaction/redacted-session.ts";
 import type { Session } from "../session.ts";
 import { connectToConductor } from "./conductor-requests.ts";
 import { type DeployedNetwork, findSavedPods, readNetworkObjects } from "./network-state.ts";
@@ -45,7 +46,9 @@ export async function saveNetwork(request: SaveRequest, isAsIs: boolean): Promis
   await lock.release();
   await lock.acquire("`orrery save`", lockLimitMs);
   try {
-    return await (isAsIs ? captureNetwork(request) : saveStoppedNetwork(request, network));
+    return await withRedaction(request, network, (redacted) =>
+      isAsIs ? captureNetwork(redacted) : saveStoppedNetwork(redacted, network),
+    );
   } finally {
     await (hadFailedRun ? lock.abandon() : lock.release());
   }

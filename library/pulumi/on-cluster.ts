@@ -12,7 +12,7 @@ import { storeNetworkDescription } from "../../engine/network/cluster/network-de
 import { describeDrift, findDrift, requireAllowedDrift } from "../../engine/network/drift/find-drift.ts";
 import type { AppliedResource } from "../../engine/network/drift/live-objects.ts";
 import { hasUpgradedMembers } from "../../engine/network/pulumi/namespaces.ts";
-import { textRedactor } from "../../engine/run/collect/redact.ts";
+import { Redactor } from "../../engine/redaction/redactor.ts";
 import { withStartupWatch } from "../../engine/run/deploy/deploy.ts";
 import { finishRun } from "../../engine/run/finish.ts";
 import { describeRun, readDescription, storeDescription } from "../../engine/run/journal/description.ts";
@@ -59,8 +59,8 @@ export async function superviseDeployment({ resource, network, loaded }: Compone
   if (connection === undefined) return;
   // The pods of a network that is being replaced may well be failing.
   if (network.isRenewed) await knownValue(network.namespace);
-  const session = sessionFor(resource);
-  await withStartupWatch({ ...session, connection, loaded }, session.signals.command, async (signals, images) => {
+  const watched = { ...sessionFor(resource), connection, loaded, secretImages: network.inputs.secretImages };
+  await withStartupWatch(watched, watched.signals.command, async (signals, images) => {
     for (const image of [
       ...network.plan.images.map(network.target.images),
       ...imagesNamedIn(versionsOf(loaded.experiment)),
@@ -113,14 +113,14 @@ export async function contextOf({ resource, network, loaded, facts, results = "r
   const connection = await clusterOf(network.target);
   if (connection === undefined) throw new RunFailure("a run needs a provider that deploys to a cluster");
   await mkdir(results, { recursive: true });
-  const secrets = network.inputs.secretImages;
+  const { secretImages } = network.inputs;
   return {
     ...sessionFor(resource),
     target: { versions: {}, networkPolicyEnforced: false, ...facts, connection },
-    loaded: { ...loaded, source: textRedactor(secrets)(loaded.source) },
+    loaded: { ...loaded, source: new Redactor(secretImages).text(loaded.source) },
     results: resolve(results),
     run,
-    secrets,
+    secretImages,
   };
 }
 
@@ -150,7 +150,8 @@ export async function allowedDifferences(
     ...(await findOverwritten(place, declared)),
     ...findReplacedContent(declared, applied),
   ];
-  const differences = [...new Set(describeDrift(drift))].map(textRedactor(network.inputs.secretImages));
+  // The cluster keeps these texts for `orrery collect`, which does not know the secret inputs.
+  const differences = new Redactor(network.inputs.secretImages).record([...new Set(describeDrift(drift))]);
   // The Job of a declared run has ended by now, so its own upgrade is expected.
   const isOwnUpgrade =
     network.children.some(({ type }) => type === workloadRunType) && upgradesMembers(request.loaded.experiment);

@@ -16,6 +16,8 @@ export const logLineSchema = z.strictObject({
   pod: z.string(),
   container: z.string(),
   text: z.string(),
+  /** For each log objective that the redaction of `text` affects: whether its pattern matched the original text. */
+  originalMatches: z.record(z.string(), z.boolean()).optional(),
 });
 export type LogLine = z.output<typeof logLineSchema>;
 

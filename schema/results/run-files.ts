@@ -22,6 +22,7 @@ import { replayEvidenceSchema } from "./replay.ts";
  * - `traces.json` and `metrics.json` (see telemetry-files.ts), if the experiment enables traces or Prometheus.
  * - `logs.jsonl` (see schema/logs/log-format.ts), unless the experiment turns logs off.
  * - `diagnostics.json` (see diagnostics.ts), and the files in `captures/` that it lists.
+ * - `original-summary.json`: the summary of the files before their redaction, if the redacted files lead to other results.
  * - `summary.json` (see summary.ts) and `report.html`, which analysis/ generates from the files above.
  */
 export const workerResultVersion = "orrery/worker/v1";

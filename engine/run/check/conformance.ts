@@ -1,9 +1,9 @@
 import { namespaceOf } from "../../../components/names.ts";
 import type { Experiment } from "../../../schema/experiment.ts";
 import { conformancePath, conformanceReplySchema, conformanceTokenName } from "../../../schema/run/conformance-api.ts";
-import { coreApi, kubeConfigOf } from "../../../targets/kube-client.ts";
+import { kubeConfigOf } from "../../../targets/kube-client.ts";
 import { conductorPoster, planIdleRun } from "../../network/conductor-commands.ts";
-import { redactText } from "../collect/redact.ts";
+import { redactionOf } from "../../redaction/redacted-session.ts";
 import type { ReadyStack } from "../request.ts";
 
 /** Each rule of a chain may wait half a minute for a block. */
@@ -14,6 +14,5 @@ export async function checkConformance(experiment: Experiment, { stack, target }
   const place = { config: kubeConfigOf(target.connection), namespace: namespaceOf(experiment.name), experiment };
   const post = await conductorPoster(place, stack, { tokenName: conformanceTokenName, timeoutMs, signal });
   const reply = await post(conformancePath, await planIdleRun(place, stack, "conformance"));
-  const { findings, log } = conformanceReplySchema.parse(reply);
-  return { findings, log: await redactText(coreApi(place.config), place.namespace, log) };
+  return await redactionOf(place).redact(conformanceReplySchema.parse(reply));
 }

@@ -1,13 +1,13 @@
 import { join } from "node:path";
 import { ApiException } from "@kubernetes/client-node";
 import { writeAtomically } from "../../../analysis/write-atomically.ts";
-import { namespaceOf } from "../../../components/names.ts";
 import { messageOf } from "../../../schema/errors.ts";
 import { logFile, needsLogs } from "../../../schema/logs/log-format.ts";
 import type { NodeObservations } from "../../../schema/results/node-incidents.ts";
 import type { RunStatus } from "../../../schema/run/conductor-api.ts";
-import { coreApi, kubeConfigOf } from "../../../targets/kube-client.ts";
 import { retryClusterRequest } from "../../network/cluster/retry.ts";
+import type { Redacted } from "../../redaction/redacted-session.ts";
+import { type FileFilter, isRawOutput, RunFolderRedactor } from "../../redaction/run-folder.ts";
 import { resultsName } from "../../studies/slots/slot-names.ts";
 import type { RunDescription } from "../journal/description.ts";
 import type { ConductorClient } from "../load/conductor-client.ts";
@@ -15,8 +15,6 @@ import type { RunContext } from "../request.ts";
 import { placeOf, retryOptions } from "../request.ts";
 import { locateConnectorExceptions } from "./connector-locations.ts";
 import { describeEnvironment } from "./environment.ts";
-import { type FileFilter, isMemberOutput, keyRedactor, textRedactor } from "./redact.ts";
-import { readKeys } from "./secret-values.ts";
 import { collectTelemetryFiles, createTelemetryClient } from "./telemetry.ts";
 
 export interface EndedRun {
@@ -33,7 +31,7 @@ export interface CollectedRun {
 
 /** Downloads the results, metrics and traces of a completed run. */
 export async function collect(
-  request: RunContext,
+  request: RunContext & Redacted,
   conductor: ConductorClient,
   { completed, nodes, description }: EndedRun,
 ): Promise<CollectedRun> {
@@ -50,7 +48,6 @@ export async function collect(
   );
   const environment = {
     ...cluster,
-    images: cluster.images.map((one) => ({ ...one, image: textRedactor(request.secrets ?? [])(one.image) })),
     deployedAs: loaded.slot && loaded.experiment.name,
     networksBeside: request.networksBeside?.() || undefined,
   };
@@ -72,24 +69,28 @@ export async function collect(
   return { folder, filter };
 }
 
-/** Returns the filter that keeps Orrery's keys out of the run folder. */
-async function createFileFilter(request: RunContext): Promise<FileFilter> {
-  const { experiment, source } = request.loaded;
-  const api = coreApi(kubeConfigOf(request.target.connection));
+/** Returns the filter that keeps secret values out of the run folder. */
+async function createFileFilter(request: RunContext & Redacted): Promise<FileFilter> {
+  const { loaded, redaction, secretImages } = request;
+  const patterns = loaded.experiment.objectives.flatMap(({ log }) => log ?? []);
+  const filter = new RunFolderRedactor(redaction.redactor, { patterns, secretImages });
   try {
-    const keys = await retryClusterRequest(() => readKeys(api, namespaceOf(experiment.name)), retryOptions(request));
-    // A key in the experiment file is public, and a log objective may look for it.
-    return keyRedactor([...keys.filter((key) => !source.includes(key)), ...(request.secrets ?? [])]);
+    await retryClusterRequest(() => redaction.readSecrets(), retryOptions(request));
+    return filter;
   } catch (error) {
     if (!(error instanceof ApiException && error.code === 403)) throw error;
-    const keepsLogs = needsLogs(experiment);
+    const keepsLogs = needsLogs(loaded.experiment);
     const result = keepsLogs
       ? "The logs are saved unchanged, and captures are not saved"
       : "Logs and captures are not saved";
     request.reporter.warn(
       `you may not list the namespace's Secrets, so their keys cannot be removed from the members' output. ${result}`,
     );
-    return (path, body) => (!isMemberOutput(path) || (keepsLogs && path === logFile) ? body : undefined);
+    const isDropped = (path: string) => isRawOutput(path) || (path === logFile && !keepsLogs);
+    return {
+      file: async (path, content) => (isDropped(path) ? undefined : await filter.file(path, content)),
+      complete: (folder) => filter.complete(folder),
+    };
   }
 }
 

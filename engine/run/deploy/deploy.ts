@@ -15,8 +15,8 @@ import { describeDrift } from "../../network/drift/find-drift.ts";
 import { restoreObjects } from "../../network/drift/restore.ts";
 import { waitForRollouts } from "../../network/drift/rollouts.ts";
 import type { LeasedStack } from "../../network/lease.ts";
+import { withRedaction } from "../../redaction/redacted-session.ts";
 import type { Session } from "../../session.ts";
-import { redactText } from "../collect/redact.ts";
 import { placeOf } from "../request.ts";
 import { createDeploymentPoller } from "./deployment-watch.ts";
 import { failedSetupText } from "./failed-setup.ts";
@@ -38,6 +38,9 @@ export interface WatchedNetwork extends Session {
 export interface Deployment extends WatchedNetwork {
   readonly stack: Pick<LeasedStack, "up" | "drift">;
 }
+
+/** Starts pods. It adds the images that it deploys to `images`. */
+type Work = (signals: Session["signals"], images: Set<string>) => Promise<void>;
 
 /** Deploys a network, without a run. */
 export async function deploy(deployment: Deployment): Promise<void> {
@@ -68,25 +71,22 @@ export async function restoreAndDeploy(deployment: Deployment, drift: readonly D
  * @throws StartupFailure that names the image or includes the program's last log lines
  * @throws SchedulingFailure with the scheduler's reason
  */
-export async function withStartupWatch(
-  deployment: WatchedNetwork,
-  started: AbortSignal,
-  work: (signals: Session["signals"], images: Set<string>) => Promise<void>,
-): Promise<void> {
+export async function withStartupWatch(deployment: WatchedNetwork, started: AbortSignal, work: Work): Promise<void> {
+  const place = placeOf({ target: deployment, loaded: deployment.loaded });
+  await withRedaction(deployment, place, (redacted) => watchStartup(redacted, started, work));
+}
+
+async function watchStartup(deployment: WatchedNetwork, started: AbortSignal, work: Work): Promise<void> {
   const { loaded, signals } = deployment;
   const startedAtMs = Date.now();
   const images = new Set<string>(); // Filled with the images being deployed as the update progresses.
   const ended = new AbortController();
   const startupFailure = new AbortController();
-  const redacted = async (text: string) =>
-    new StartupFailure(await redactText(clusterOf(deployment).core, namespaceOf(loaded.experiment.name), text));
-  const watching = superviseStartup(deployment, images, AbortSignal.any([started, ended.signal])).then(
-    async (failure) => {
-      // A second interrupt would end pulumi before it has written its state.
-      if (failure === undefined || signals.command.aborted) return;
-      startupFailure.abort(typeof failure === "string" ? await redacted(failure) : failure);
-    },
-  );
+  const watching = superviseStartup(deployment, images, AbortSignal.any([started, ended.signal])).then((failure) => {
+    // A second interrupt would end pulumi before it has written its state.
+    if (failure === undefined || signals.command.aborted) return;
+    startupFailure.abort(typeof failure === "string" ? new StartupFailure(failure) : failure);
+  });
   const children = AbortSignal.any([signals.children, startupFailure.signal]);
   try {
     await work({ ...signals, children }, images);
@@ -100,7 +100,7 @@ export async function withStartupWatch(
     // Ignore this error, because `reason` already reports the cause.
     const { items } = await core.listNamespacedPod({ namespace }).catch(() => ({ items: [] }));
     const failure = await failedSetupText(access, items, startedAtMs);
-    throw failure === undefined ? reason : await redacted(failure);
+    throw failure === undefined ? reason : new StartupFailure(failure);
   } finally {
     ended.abort();
     await watching;

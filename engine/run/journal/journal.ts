@@ -7,6 +7,7 @@ import type { RunStatus } from "../../../schema/run/conductor-api.ts";
 import type { RunSpec } from "../../../schema/run/spec.ts";
 import type { ProgressEvent, Reporter } from "../../events.ts";
 import { createReporter } from "../../events.ts";
+import type { Redaction } from "../../redaction/redacted-session.ts";
 import { resultsName } from "../../studies/slots/slot-names.ts";
 import { markUncollected } from "./uncollected.ts";
 
@@ -59,6 +60,13 @@ export async function openJournal(
     },
   };
 }
+
+/** Returns a journal that records and reports only redacted texts. */
+export const redactedJournal = (journal: RunJournal, redaction: Redaction): RunJournal => ({
+  ...journal,
+  note: (entry) => redaction.forward(entry, journal.note, entry.ended === undefined && entry.failed === undefined),
+  reporter: redaction.reporter(journal.reporter),
+});
 
 function entryOf(event: ProgressEvent): JournalEntry | undefined {
   switch (event.type) {

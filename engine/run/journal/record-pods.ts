@@ -4,14 +4,13 @@ import { networkSelector } from "../../../schema/network/member-pods.ts";
 import type { MemberPod } from "../../../schema/results/journal.ts";
 import { isMemberContainer, longRunningStatuses } from "../../../workloads/conductor/pod.ts";
 import { isReady } from "../../network/cluster/pods.ts";
-import { redactText } from "../collect/redact.ts";
 import type { RunJournal } from "./journal.ts";
 
 /** The minimum delay between polls. Slow responses lengthen the delay, so that polling uses at most 2% of the time. */
 const minPollIntervalMs = 3_000;
 const tailLines = 12;
 
-type Api = Pick<CoreV1Api, "listNamespacedPod" | "readNamespacedPodLog" | "listNamespacedSecret">;
+type Api = Pick<CoreV1Api, "listNamespacedPod" | "readNamespacedPodLog">;
 
 /**
  * Records a network's pods in a run's journal until `stop` is aborted, including the last log lines of containers that
@@ -77,5 +76,5 @@ async function lastLines(
   const { name = "", namespace = "" } = metadata ?? {};
   const previous = state?.terminated === undefined;
   const log = await api.readNamespacedPodLog({ name, namespace, container, previous, tailLines }).catch(() => "");
-  return await redactText(api, namespace, log.trimEnd());
+  return log.trimEnd();
 }

@@ -1,4 +1,4 @@
-import { createHash, randomUUID } from "node:crypto";
+import { hash, randomUUID } from "node:crypto";
 import { existsSync } from "node:fs";
 import { mkdir, rename, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
@@ -29,7 +29,7 @@ import {
 } from "../../network/cluster/proxied-request.ts";
 import { type ClusterRetryOptions, retryClusterRequest, ServiceUnreachable } from "../../network/cluster/retry.ts";
 import type { RunPlace } from "../../network/cluster/run-objects.ts";
-import type { FileFilter } from "../collect/redact.ts";
+import { type FileFilter, specFile } from "../../redaction/run-folder.ts";
 
 /** Returns a client for a run's conductor, authenticated with a token derived from the stack's root secret. */
 export function createConductorClient(
@@ -62,6 +62,8 @@ export class ConductorClient {
   readonly #run: string;
   /** The checksums of the downloaded files, by path. */
   readonly #downloaded = new Map<string, string>();
+  /** The checksums of the same files as they were stored. */
+  readonly #stored = new Map<string, string>();
   readonly #request: (path: string, method?: string, body?: string) => Promise<ProxiedResponse>;
 
   constructor(config: KubeConfig, place: ProxiedPort, { id, token }: { readonly id: string; readonly token: string }) {
@@ -106,7 +108,7 @@ export class ConductorClient {
     folder: string,
     extra: Readonly<Record<string, string>>,
     retry: ClusterRetryOptions,
-    filter: FileFilter = (_path, body) => body,
+    filter: FileFilter,
   ): Promise<void> {
     const markerFolder = `${folder}${uncollectedSuffix}`;
     const stagingFolder = join(markerFolder, randomUUID());
@@ -114,9 +116,9 @@ export class ConductorClient {
       await mkdir(stagingFolder, { recursive: true });
       this.#downloaded.clear();
       await this.#fetchInto(stagingFolder, retry, filter);
-      for (const [path, text] of Object.entries(extra)) {
-        await writeInto(stagingFolder, path, Buffer.from(text));
-      }
+      for (const [path, text] of Object.entries(extra))
+        await this.#store(stagingFolder, path, Buffer.from(text), filter);
+      await filter.complete(stagingFolder);
       await rename(stagingFolder, folder);
     } catch (error) {
       await rm(stagingFolder, { recursive: true, force: true });
@@ -144,19 +146,28 @@ export class ConductorClient {
   async #fetchInto(folder: string, retry: ClusterRetryOptions, filter: FileFilter): Promise<void> {
     const get = (path: string) => retryClusterRequest(() => this.#get(path), retry);
     const list = parse(fileListSchema, await get("files"), "file list");
-    for (const file of list.files.filter(({ path, sha256 }) => this.#downloaded.get(path) !== sha256)) {
+    const changed = list.files.filter(({ path, sha256 }) => this.#downloaded.get(path) !== sha256);
+    for (const file of changed.sort((one, other) => Number(other.path === specFile) - Number(one.path === specFile))) {
       const body = await get(`files/${file.path}`);
-      const digest = createHash("sha256").update(body).digest("hex");
+      const digest = hash("sha256", body);
       if (digest !== file.sha256) {
         throw new RunFailure(
           `run ${this.#run}: ${file.path} was corrupted in transfer (sha256 ${digest}, expected ${file.sha256})`,
         );
       }
-      const content = filter(file.path, body);
-      if (content !== undefined) await writeInto(folder, file.path, content);
+      const stored = await this.#store(folder, file.path, body, filter);
+      if (stored !== undefined) this.#stored.set(file.path, stored === body ? digest : hash("sha256", stored));
       this.#downloaded.set(file.path, digest);
     }
-    await writeInto(folder, checksumFile, Buffer.from(checksumText(list.files)));
+    const checksums = [...this.#stored].map(([path, sha256]) => ({ path, sha256 }));
+    await writeInto(folder, checksumFile, Buffer.from(checksumText(checksums)));
+  }
+
+  /** Writes a file through the filter, and returns what it has written. */
+  async #store(folder: string, path: string, body: Buffer, filter: FileFilter): Promise<Buffer | undefined> {
+    const content = await filter.file(path, body);
+    if (content !== undefined) await writeInto(folder, path, content);
+    return content;
   }
 
   async #get(path: string): Promise<Buffer> {

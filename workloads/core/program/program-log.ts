@@ -2,6 +2,7 @@ import { exitMarker } from "../../../schema/run/connector-protocol.ts";
 
 /** The start of a log shows how a program was configured, and the end shows why it failed. */
 const keptCharacters = { start: 2 ** 16, end: 2 ** 19 };
+const maxLineLength = 2 ** 16;
 
 /** The standard error of a connector program, in bounded memory. */
 export class ProgramLog {
@@ -14,8 +15,11 @@ export class ProgramLog {
     this.#start += text.slice(0, free);
     this.#end += text.slice(free);
     if (this.#end.length <= 2 * keptCharacters.end) return;
-    this.#omitted += this.#end.length - keptCharacters.end;
-    this.#end = this.#end.slice(-keptCharacters.end);
+    // The kept part starts with a complete line, because the redaction does not recognize the end of a secret value.
+    const cut = this.#end.length - keptCharacters.end;
+    const lineEnd = this.#end.slice(cut, cut + maxLineLength).indexOf("\n");
+    this.#omitted += cut + lineEnd + 1;
+    this.#end = this.#end.slice(cut + lineEnd + 1);
   }
 
   get text(): string {

@@ -128,6 +128,11 @@ describe("the log of a program", () => {
     return log;
   };
 
+  test("keeps no end of a line whose start is omitted, because that could be the end of a secret", () => {
+    const { text } = logOf("\n".repeat(2 ** 16), "the password is hunter2\n".repeat(50_000));
+    expect(text).toMatch(/characters are omitted\nthe password is/);
+  });
+
   test("keeps its start and its end", () => {
     const { text } = logOf("first\n", ...Array(100).fill("x".repeat(2 ** 16)), "last\n");
     expect(text).toMatch(/^first\nx+\norrery: \d+ characters are omitted\nx+last\n$/);

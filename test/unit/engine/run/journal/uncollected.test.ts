@@ -10,6 +10,7 @@ import { ConductorClient } from "../../../../../engine/run/load/conductor-client
 import { hasResults, mayHaveResults } from "../../../../../engine/run/load/failed-run.ts";
 import { loadExperiment } from "../../../../../schema/load.ts";
 import type { RunStatus } from "../../../../../schema/run/conductor-api.ts";
+import { unfiltered } from "../../../../support/results/file-filter.ts";
 import { fakeHome } from "../../../../support/stubs/fake-pulumi.ts";
 import { stubApiServer } from "../../../../support/stubs/https-server.ts";
 import { stubCluster, writeKubeconfig } from "../../../../support/stubs/stub-cluster.ts";
@@ -49,7 +50,7 @@ test("a run remains listed as uncollected during its collection and after a fail
   const client = new ConductorClient(config, address, { id: "r1", token: "token" });
   const folder = join(results, "kv/r1");
   const retryOptions = { signal: new AbortController().signal, warn: () => {} };
-  const collect = () => client.collect(folder, { "experiment.yaml": loaded.source }, retryOptions);
+  const collect = () => client.collect(folder, { "experiment.yaml": loaded.source }, retryOptions, unfiltered);
 
   await expect(collect()).rejects.toThrow("403");
   expect(await runFolders(results, "kv")).toEqual([]);

@@ -7,6 +7,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { retryClusterRequest } from "../../../../../engine/network/cluster/retry.ts";
 import { ConductorClient } from "../../../../../engine/run/load/conductor-client.ts";
 import { coreApi } from "../../../../../targets/kube-client.ts";
+import { unfiltered } from "../../../../support/results/file-filter.ts";
 import { stubApiServer } from "../../../../support/stubs/https-server.ts";
 
 const address = { namespace: "orrery-kv", kind: "services", name: "conductor", port: 8080 } as const;
@@ -53,6 +54,7 @@ test.each(Object.entries(failures))("retries after %s and collects the results",
     folder,
     { "experiment.yaml": "name: kv" },
     { signal, warn: (text) => warnings.push(text), pauseMs: 5 },
+    unfiltered,
   );
   expect(await readFile(join(folder, "worker-0/summary.json"), "utf8")).toBe('{"ok":true}');
   expect(await readFile(join(folder, "experiment.yaml"), "utf8")).toBe("name: kv");
@@ -67,7 +69,7 @@ test("does not retry a 403 response, and fails after the time limit if the condu
   });
   const forbidden = new ConductorClient(config, address, { id: "r1", token: "wrong" });
   const retryOptions = { signal, warn: () => {}, pauseMs: 5 };
-  await expect(forbidden.collect(await runFolder(), {}, retryOptions)).rejects.toThrow(
+  await expect(forbidden.collect(await runFolder(), {}, retryOptions, unfiltered)).rejects.toThrow(
     /answered 403 for files: forbidden/,
   );
   expect(requestCount).toBe(1);
@@ -76,7 +78,7 @@ test("does not retry a 403 response, and fails after the time limit if the condu
     token: "token",
   });
   const shortLimit = { ...retryOptions, forMs: 50 };
-  await expect(unreachable.collect(await runFolder(), {}, shortLimit)).rejects.toThrow(
+  await expect(unreachable.collect(await runFolder(), {}, shortLimit, unfiltered)).rejects.toThrow(
     /conductor in orrery-kv cannot be reached/,
   );
 });
