@@ -10,6 +10,11 @@ const parts = 5;
 const mebibyte = 2 ** 20;
 /** Growth is stated if it has this share of the first value, and in every part this share of its mean rate. */
 const notable = { share: 0.1, steadiness: 0.5 };
+/**
+ * Samples are taken at least a second apart, and get the time of their arrival. After an outage of the API server they
+ * arrive in a burst, in which only the last one has the right time.
+ */
+const burstMs = 250;
 
 interface Resource {
   readonly sizeOf: (sample: MemorySeries["samples"][number]) => number | undefined;
@@ -27,8 +32,9 @@ function trendsOf({ spec, conductor, measureFromMs }: Run, { sizeOf, minGrowth }
   const trends = (conductor.memory ?? []).flatMap(({ pod, uid, samples }) => {
     const { ends = [], goneAtMs } = conductor.members?.pods.find((record) => record.uid === uid) ?? {};
     const toMs = Math.min(measureFromMs + spec.phases.measureMs, goneAtMs ?? Infinity);
-    const measured = samples.flatMap((sample) => {
+    const measured = samples.flatMap((sample, index) => {
       const { atMs } = sample;
+      if ((samples[index + 1]?.atMs ?? Infinity) - atMs < burstMs) return [];
       const size = sizeOf(sample);
       return size !== undefined && atMs >= measureFromMs && atMs <= toMs ? { atMs, size } : [];
     });

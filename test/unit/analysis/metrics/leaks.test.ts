@@ -42,3 +42,12 @@ test.each<[string, (second: number) => number, string | undefined]>([
 ])("the growth of open files with %s", (_, filesAt, clause) => {
   expect(describeFileGrowth(runWith(filesAt))).toBe(clause);
 });
+
+test("samples that an outage of the API server delivered at once do not distort the growth", () => {
+  const run = runWith((second) => 20 + 3 * second);
+  for (const sample of run.conductor.memory?.[0]?.samples.slice(5, 30) ?? []) sample.atMs = 29_000;
+  expect(memoryGrowth(run)).toBeCloseTo(180);
+  const steady = runWith(() => 20);
+  for (const sample of steady.conductor.memory?.[0]?.samples.slice(5, 30) ?? []) sample.atMs = 29_000;
+  expect(memoryGrowth(steady)).toBe(0);
+});
