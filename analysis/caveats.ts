@@ -1,13 +1,15 @@
 /** Collects what got worse in a run without failing it. */
+import { describeOutages } from "./checks/cluster-outage.ts";
 import type { CheckerOutcome, CompleteRun } from "./measured-run.ts";
 import { describeFileGrowth, describeMemoryGrowth, describeOverfullVolumes } from "./metrics/leaks.ts";
 import { unexpectedExits } from "./metrics/pod-changes.ts";
 import { describeFailedOperations } from "./metrics/success.ts";
 import { formatMetric, plural } from "./report/format.ts";
 
-/** Returns clauses that complete "pass, but". Damage comes first, and the use of resources last. */
+/** Returns clauses that complete "pass, but". An outage may explain the damage, so it comes first. Resources come last. */
 export const findCaveats = (run: CompleteRun): string[] =>
   [
+    ...describeOutages(run),
     ...run.checked.flatMap(describeToleratedDamage),
     describeAllowedCrashes(run),
     ...run.checked.flatMap(({ judgement }) => judgement.caveats ?? []),

@@ -110,7 +110,7 @@ async function measureRun(data: RunData): Promise<CompleteRun | null> {
     logged: data.logged,
     crashReports: data.crashReports,
     crashes,
-    certainCrashes: certainCrashesOf({ crashes, workers, startAtMs, objectives: experiment.objectives }),
+    certainCrashes: certainCrashesOf({ crashes, conductor, workers, startAtMs, objectives: experiment.objectives }),
     nodeIncidents: data.environment?.nodeIncidents ?? [],
     startAtMs,
     measureFromMs,
@@ -150,7 +150,7 @@ function summaryOf(data: RunData, whole: CompleteRun | null): z.input<typeof sum
   const metrics: Metrics = whole?.metrics ?? {};
   const objectives = evaluateAllObjectives(experiment?.objectives ?? [], whole);
   const properties = whole?.checked.flatMap((outcome) => outcome.properties);
-  const outcomes = runValidityChecks(data, whole);
+  const outcomes = runValidityChecks(data, whole, objectives);
   const failures = outcomes.flatMap((outcome) => outcome.failures);
   const missesEvent = failures.some((failure) => failure.missesEvent);
   const decision = decideVerdict({

@@ -389,6 +389,13 @@ export const suites = {
     setup: ["cluster"],
     covers: ["workloads/core/uncaught-exceptions.ts", "engine/studies/fault-search.ts"],
   },
+  /** Runs during which the cluster's DNS or its API server stops. */
+  "cluster-outages": {
+    level: "all",
+    include: e2e("cluster-outages"),
+    setup: ["cluster"],
+    covers: ["workloads/conductor/outage-watch.ts", "analysis/checks/cluster-outage.ts"],
+  },
   /** `orrery check` on a network with a known bug, and on its fixed side, and the commands for a working tree. */
   "report-card": {
     level: "all",

@@ -11,6 +11,7 @@ import { inClusterAccess, type KubernetesAccess } from "./conductor/api-server.t
 import { createConformanceRoute } from "./conductor/conformance-route.ts";
 import { Kubernetes } from "./conductor/kubernetes.ts";
 import { MembershipController } from "./conductor/membership.ts";
+import { clusterProbes } from "./conductor/outage-watch.ts";
 import { Runs } from "./conductor/runs.ts";
 import { createSaveRoutes } from "./conductor/save/routes.ts";
 import { startStopLease } from "./conductor/save/stop-lease.ts";
@@ -60,6 +61,7 @@ async function main(): Promise<void> {
     members,
     connector: loadConnector,
     credentials: environment.ORRERY_CREDENTIALS,
+    probesOf: environment.ORRERY_KUBERNETES_URL === undefined ? (spec) => clusterProbes(kubernetes, spec) : undefined,
     now,
   });
   await runs.resume();

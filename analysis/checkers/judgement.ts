@@ -49,7 +49,7 @@ export interface EvidenceGap {
   readonly fix: string;
   /** The property that lacks evidence. @default all properties of the checker */
   readonly property?: string;
-  /** The machine was too busy, so another run may have the evidence. */
+  /** The machine was too busy or the cluster had an outage, so another run may have the evidence. */
   readonly machine?: true;
   /** The name of the check that reports the problem. @default the checker's own check */
   readonly check?: string;

@@ -7,7 +7,7 @@ import { systemOf } from "../../schema/systems/index.ts";
 import type { CheckerOutcome, CompleteRun, MeasuredRun } from "../measured-run.ts";
 import { LoggedOperation } from "../results/events.ts";
 import type { BuiltInJudgement } from "./judgement.ts";
-import { discountDisturbedViolations, findOutsideDisturbance } from "./outside-disturbance.ts";
+import { discountDisturbedViolations } from "./outside-disturbance.ts";
 import { evaluateChecker } from "./properties.ts";
 import type { AnalyzedRun, JudgingChecker, RecordedOperation } from "./recorded-run.ts";
 import { observationStorages } from "./stored-observations.ts";
@@ -17,7 +17,6 @@ export async function runCheckers(run: MeasuredRun): Promise<CheckerOutcome[]> {
   const system = systemOf(run.experiment.network);
   // Checkers that read tables apply to every system, because any connector can provide the tables.
   const builtIn = observationStorages().filter((one) => one.tables !== undefined || checkersOf(system).includes(one));
-  const disturbance = findOutsideDisturbance(run);
   const results: CheckerOutcome[] = [];
   for (const name of [...builtIn.map((one) => one.name), ...(run.spec.checkers ?? [])]) {
     const checker = [...builtIn, ...allCheckers().filter(({ isOptIn }) => !isOptIn)].find((one) => one.name === name);
@@ -25,7 +24,7 @@ export async function runCheckers(run: MeasuredRun): Promise<CheckerOutcome[]> {
       if (checker === undefined) throw new Error("orrery.config.ts does not list it");
       const judgement = await runChecker(checker as JudgingChecker, run);
       if (judgement === undefined) continue;
-      const discounted = discountDisturbedViolations(checker, judgement, disturbance);
+      const discounted = discountDisturbedViolations(checker, judgement, run);
       results.push(evaluateChecker(checker, discounted, run.experiment));
     } catch (error) {
       const text = `the checker ${name} could not judge the run: ${messageOf(error).replace(/\.$/, "")}.`;

@@ -23,6 +23,11 @@ export const reasons = {
     makeRoom: "Free enough cluster capacity for all workers, or lower workload.workers.",
     again: "Find the worker with `orrery pods`, read its log with `orrery pods <pod>`, then run again.",
   },
+  "cluster-outage": {
+    title: "Did the cluster's DNS and API server work throughout the run?",
+    again: "Run again once the cluster is healthy. `outages` in conductor.json has the errors.",
+    distorted: "The outage may have distorted the measurements, so do not use this run as a baseline.",
+  },
   members: {
     title: "Was the network free of outside changes?",
     alone: "Deploy nothing, delete no pods and drain no nodes while the experiment runs; then run again.",

@@ -11,7 +11,7 @@ export type CheckFinding = Omit<ValidityFailure, "check"> & {
 export class CheckFindings {
   readonly all: CheckFinding[] = [];
 
-  /** @param about `machine` if the cause is that the machine or the drivers on it were too slow */
+  /** @param about `machine` if the cause is that the machine or the drivers on it were too slow, or an outage of the cluster */
   add(severity: CheckFinding["severity"], text: string, fix: string, about?: "machine"): void {
     this.all.push({ severity, text, fix, ...(about && { machine: true }) });
   }

@@ -1,5 +1,5 @@
 import { registeredBuiltInCheckers } from "../../schema/checkers/registry.ts";
-import type { CheckResult, Reason, Summary } from "../../schema/results/summary.ts";
+import type { CheckResult, ObjectiveResult, Reason, Summary } from "../../schema/results/summary.ts";
 import type { EvidenceGap, Judgement } from "../checkers/judgement.ts";
 import type { CompleteRun, RunExecution } from "../measured-run.ts";
 import { plural, upperFirst } from "../report/format.ts";
@@ -8,6 +8,7 @@ import type { ValidityFailure, VerdictDecision } from "../verdict.ts";
 import { CheckFindings, type ValidityCheck } from "./check.ts";
 import { reasons } from "./check-texts.ts";
 import { clockCheck } from "./clock.ts";
+import { clusterOutageCheck } from "./cluster-outage.ts";
 import { checkConnectorPrograms, connectorFailures } from "./connector-program.ts";
 import { cpuStarvationCheck } from "./cpu-starvation.ts";
 import { eventConsistencyCheck, failoverCheck, sampleSizeCheck } from "./data-consistency.ts";
@@ -55,9 +56,26 @@ export const dataChecks: NamedChecks<CompleteRun> = [
 ];
 
 /** Runs all validity checks that apply to a run. `whole` is null if the results are damaged. */
-export function runValidityChecks(data: RunData, whole: CompleteRun | null): CheckOutcome[] {
+export function runValidityChecks(
+  data: RunData,
+  whole: CompleteRun | null,
+  objectives: readonly Pick<ObjectiveResult, "met">[],
+): CheckOutcome[] {
   const { spec, conductor, experiment, environment } = data;
   const protocol = spec === null || conductor === null ? null : { spec, conductor, experiment, environment };
+  const outcomes = runIndependentChecks(data, protocol, whole);
+  const wouldPass = objectives.every(({ met }) => met) && outcomes.every(({ failures }) => failures.length === 0);
+  const outage = runCheck(
+    { name: "cluster-outage", title: reasons["cluster-outage"].title },
+    clusterOutageCheck(wouldPass),
+    protocol,
+  );
+  return outage.isSkipped ? outcomes : [...outcomes, outage];
+}
+
+/** Runs the checks whose outcome does not depend on that of the others. */
+function runIndependentChecks(data: RunData, protocol: RunInCluster | null, whole: CompleteRun | null): CheckOutcome[] {
+  const { conductor } = data;
   // A run that ended in the warm-up never reached its faults or link changes, so their absence is not a finding.
   const isApplicable = (name: string): boolean => conductor?.endedInWarmUp === undefined || name === "members";
   const connector = runCheck(

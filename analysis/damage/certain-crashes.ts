@@ -1,7 +1,8 @@
-/** Distinguishes the crashes that are defects from those that a busy machine may have caused. */
+/** Distinguishes the crashes that are defects from those that a busy machine or an outage of the cluster may have caused. */
+import { outagesExplaining } from "../checks/cluster-outage.ts";
 import { wasShortOfCpu } from "../checks/cpu-starvation.ts";
 import type { MeasuredRun } from "../measured-run.ts";
-import { type Crash, crashTimeOf, defectExitCodes, slownessPattern } from "./crashes.ts";
+import { type Crash, crashTimeOf, defectExitCodes, isPanic, slownessPattern } from "./crashes.ts";
 
 /** A CPU shortage within this time before a crash may have caused the crash. */
 export const beforeCrashMs = 10_000;
@@ -24,10 +25,13 @@ function showsDefect({ pod, exitCode, line }: Crash, all: readonly Crash[]): boo
  * Returns the crashes that the machine does not explain, if they are more than the experiment allows. They fail the
  * run by themselves, so attributing further damage to them cannot fail a sound network.
  */
-export function certainCrashesOf(run: Pick<MeasuredRun, "crashes" | "workers" | "startAtMs" | "objectives">): Crash[] {
+export function certainCrashesOf(
+  run: Pick<MeasuredRun, "crashes" | "conductor" | "workers" | "startAtMs" | "objectives">,
+): Crash[] {
   const certain = run.crashes.filter((crash) => {
     if (suggestsSlowness(crash)) return false;
     const atMs = crashTimeOf(crash);
+    if (outagesExplaining(run, atMs, atMs).length > 0) return isPanic(crash);
     return showsDefect(crash, run.crashes) || (isSampled(run, atMs) && !wasShortOfCpu(run, atMs - beforeCrashMs, atMs));
   });
   const limits = run.objectives.filter(({ metric }) => metric === "restarts").map(({ max = Infinity }) => max);

@@ -27,7 +27,7 @@ const startupPattern =
   /resol[uv]|no such host|unknown ?host|lookup|\bdns\b|gaierror|getaddrinfo|ENOTFOUND|EAI_|unreachable|no route|in ?use|\block(ed)?\b/i;
 
 /** Returns true if an exit shows a defect, however soon it follows a restart or a pause. */
-const isPanic = ({ exitCode, line }: Crash): boolean =>
+export const isPanic = ({ exitCode, line }: Crash): boolean =>
   defectExitCodes.includes(exitCode) ||
   (line?.severity === "panic" && !slownessPattern.test(line.text) && !startupPattern.test(line.text));
 

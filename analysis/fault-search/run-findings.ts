@@ -6,6 +6,7 @@ import type { PropertyResult, Summary } from "../../schema/results/summary.ts";
 import { endOfFault, type FaultEvidence } from "../../schema/run/spec.ts";
 import type { ObservedFailure, RunFindings } from "../../schema/study/fault-search.ts";
 import { CheckFindings } from "../checks/check.ts";
+import { outagesExplaining } from "../checks/cluster-outage.ts";
 import { wasShortOfCpu } from "../checks/cpu-starvation.ts";
 import { faultsCheck } from "../checks/faults.ts";
 import { findUnusableVersion } from "../checks/upgrades.ts";
@@ -98,14 +99,14 @@ export function violationFindings({ checkers = [] }: Summary): ObservedFailure[]
 }
 
 /**
- * Returns a finding if there were more crashes than the experiment allows. Crashes during a CPU shortage count
- * only if they show a defect, such as a panic.
+ * Returns a finding if there were more crashes than the experiment allows. Crashes during a CPU shortage or an
+ * outage of the cluster count only if they show a defect, such as a panic.
  */
 function crashFindings({ objectives }: Summary, whole: CompleteRun): ObservedFailure[] {
   const exits = unexpectedExits(whole).filter(
     ({ pod, atMs }) =>
       whole.certainCrashes.some((crash) => crash.pod === pod && crash.atMs === atMs) ||
-      !wasShortOfCpu(whole, atMs - beforeCrashMs, atMs),
+      (!wasShortOfCpu(whole, atMs - beforeCrashMs, atMs) && outagesExplaining(whole, atMs, atMs).length === 0),
   );
   const isExceeded = objectives.some(({ metric, max = Infinity }) => metric === "restarts" && exits.length > max);
   const [first] = exits;

@@ -49,9 +49,10 @@ function howToAllow({ objectives, properties = [] }: Summary): string {
  */
 export function mainReason({ reasons, faults }: Summary): Reason | undefined {
   const isStopped = faults.some(({ kind, applied }) => faultTraits[kind].changes === "version" && !applied);
-  // A changed member or a failed upgrade usually causes the other reasons.
+  // An outage of the cluster, a changed member or a failed upgrade usually causes the other reasons.
+  const outage = reasons.find(({ check }) => check === "cluster-outage");
   const changed = reasons.find(({ check }) => check === "members" || (isStopped && check === "faults"));
-  return changed ?? reasons.find(({ machine }) => !machine) ?? reasons[0];
+  return outage ?? changed ?? reasons.find(({ machine }) => !machine) ?? reasons[0];
 }
 
 /** Returns the reasons why a run is invalid, the main reason first. */

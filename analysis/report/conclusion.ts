@@ -111,6 +111,7 @@ const maxQuotedReasonLength = 100;
 
 function invalidReason(summary: Summary): string {
   const reason = mainReason(summary);
+  if (reason?.check === "cluster-outage") return `, because ${lowerFirst(reason.text).replace(/\.$/, "")}`;
   if (reason?.machine) return ", because the machine was too busy to measure it";
   if (reason !== undefined && reason.text.length <= maxQuotedReasonLength) return `: ${reason.text.replace(/\.$/, "")}`;
   const unknown = summary.properties?.find(

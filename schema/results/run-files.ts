@@ -3,6 +3,7 @@ import { networkEvidenceSchema } from "../links/links.ts";
 import { watchedPodsSchema } from "../network/member-pods.ts";
 import { phaseNames } from "../run/conductor-api.ts";
 import { faultEvidenceSchema } from "../run/spec.ts";
+import { clusterOutageSchema } from "./cluster-outages.ts";
 import { connectorExceptionSchema } from "./connector-exceptions.ts";
 import { connectorReportSchema } from "./connector-program.ts";
 import { failureGroupSchema } from "./failures.ts";
@@ -329,6 +330,8 @@ export const conductorResultSchema = z.strictObject({
       problem: z.string().optional(),
     })
     .optional(),
+  /** The outages of the cluster's DNS and API server. Absent in older results. */
+  outages: z.array(clusterOutageSchema).optional(),
   /** The reason why the load was stopped during the warm-up. Absent if the run continued. */
   endedInWarmUp: z.string().optional(),
   /** The uncaught exceptions of `network.connector`. Absent if there were none. */

@@ -39,7 +39,7 @@ export const reasonSchema = z.strictObject({
   check: z.string(),
   text: z.string(),
   fix: z.string(),
-  /** True if the machine or its drivers were too slow, which implies nothing about the network under test. */
+  /** True if the machine or its drivers were too slow, or the cluster had an outage. That implies nothing about the network. */
   machine: z.literal(true).optional(),
 });
 export type Reason = z.output<typeof reasonSchema>;

@@ -83,6 +83,17 @@ export class ApiServer {
     return body.setEncoding("utf8");
   }
 
+  /**
+   * Sends a GET request that does not queue behind the conductor's other requests.
+   *
+   * @throws Error if the server does not respond, or responds with a server error
+   */
+  async probe(path: string, signal: AbortSignal): Promise<void> {
+    const { statusCode, body } = await this.#send(path, { dispatcher: this.#streams }, signal);
+    const text = await body.text();
+    if (statusCode >= 500) parseApiResponse({ status: statusCode, text }, "a probe");
+  }
+
   /** Opens the WebSocket for an exec session in a container. */
   async socket(path: string): Promise<WebSocket> {
     const socket = new WebSocket(new URL(path, this.#access.url.replace(/^http/, "ws")), {

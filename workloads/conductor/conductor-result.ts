@@ -6,7 +6,7 @@ import type { RunState } from "./result-store.ts";
 /** The observations that are complete only at the end of a run. */
 export type FinalObservations = Pick<
   ConductorResult,
-  "members" | "network" | "logs" | "replays" | "memory" | "emptiedPods" | "connector"
+  "members" | "network" | "logs" | "replays" | "memory" | "emptiedPods" | "connector" | "outages"
 >;
 
 /** Returns the content of conductor.json. */

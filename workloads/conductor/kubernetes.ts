@@ -353,6 +353,11 @@ export class Kubernetes {
     return new Map(zones.flatMap(([name, zone]) => (zone === undefined ? [] : [[name, zone]])));
   }
 
+  /** Reads an object that does not exist, which the API server must look up in its database. */
+  async probe(namespace: string, signal: AbortSignal): Promise<void> {
+    await this.#server.probe(`/api/v1/namespaces/${namespace}/configmaps/orrery-outage-probe`, signal);
+  }
+
   async close(): Promise<void> {
     await this.#server.close();
   }

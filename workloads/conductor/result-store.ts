@@ -9,6 +9,7 @@ import pLimit from "p-limit";
 import { z } from "zod";
 import { sha256Of } from "../../schema/files/file-digest.ts";
 import { podRecordSchema } from "../../schema/network/member-pods.ts";
+import { clusterOutageSchema } from "../../schema/results/cluster-outages.ts";
 import { faultEvidenceSchema, type RunSpec } from "../../schema/run/spec.ts";
 import { initialEvidence } from "./faults/execute-fault.ts";
 import { RequestError } from "./request-error.ts";
@@ -32,6 +33,8 @@ export const runStateSchema = z.strictObject({
   versions: versionStateSchema.prefault({ sets: {}, pods: {} }),
   /** The network's pods seen so far. State files from older conductors lack this field. */
   pods: z.array(podRecordSchema).default([]),
+  /** State files from older conductors lack this field. */
+  outages: z.array(clusterOutageSchema).default([]),
   /** Whether the run was aborted. State files from older conductors lack this field. */
   stopped: z.boolean().default(false),
   /** Why the load was ended during the warm-up. */
@@ -49,6 +52,7 @@ export function initialRunState(spec: RunSpec): RunState {
     upgradesBeforeLoad: (spec.upgradesBeforeLoad ?? []).map((upgrade) => initialEvidence(upgrade, 0)),
     versions: { sets: {}, pods: {} },
     pods: [],
+    outages: [],
     stopped: false,
     complete: false,
   };

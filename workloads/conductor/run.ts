@@ -18,6 +18,7 @@ import { readEmptiedPods } from "./faults/wipe.ts";
 import { findExternalChange, podNoticesOf } from "./interference.ts";
 import { watchMemory } from "./memory-watch.ts";
 import { awaitAgents } from "./network/await-agents.ts";
+import { OutageWatch } from "./outage-watch.ts";
 import { pause } from "./pause.ts";
 import { PodWatch } from "./pod-watch.ts";
 import { checkPrometheus } from "./prometheus.ts";
@@ -53,6 +54,7 @@ export class Run {
   /** Cancels the work after the load. */
   readonly #stopped = new AbortController();
   readonly #versions: RunVersions;
+  readonly #outages: OutageWatch | undefined;
   readonly #userExceptions: ReturnType<typeof recordUserExceptions>;
   /** Undefined until the run starts. */
   #faults: ScheduledFaults | undefined;
@@ -74,6 +76,9 @@ export class Run {
     this.#userExceptions = this.complete ? () => [] : recordUserExceptions();
     this.#program = this.complete ? undefined : startConnector(conductorCaller(this.spec.workers));
     this.#versions = new RunVersions(this.spec, this.#state, { ...dependencies, save: () => this.#save() });
+    const probes = this.complete ? undefined : dependencies.probesOf?.(this.spec);
+    this.#outages =
+      probes && new OutageWatch(this.#state.outages, { ...dependencies, probes, save: () => this.#save() });
     this.#started.promise.catch(() => undefined);
     this.#resume();
   }
@@ -359,12 +364,13 @@ export class Run {
   }
 
   async #complete(seen: FinalObservations = {}): Promise<void> {
+    const outages = await this.#outages?.end();
     await this.#versions.restore();
     try {
       const emptiedPods = await readEmptiedPods(this.#dependencies.kubernetes, this.spec);
       const connector = this.#program?.report((this.#state.startAtMs ?? 0) + this.spec.phases.warmupMs);
       if (this.#program?.log) await this.store.saveText(connectorLogFile, this.#program.log);
-      const observed = { ...seen, emptiedPods, connector };
+      const observed = { ...seen, emptiedPods, connector, outages };
       const result = conductorResultOf(this.spec, this.#state, observed, this.#userExceptions());
       await this.store.saveText("conductor.json", `${JSON.stringify(result, null, 2)}\n`);
       this.#state.complete = true;

@@ -33,6 +33,7 @@ import type { MembershipController } from "./membership.ts";
 import { ChaosMesh } from "./network/chaos-mesh.ts";
 import { LinkControl } from "./network/control.ts";
 import { canReleaseLinks } from "./network/release.ts";
+import type { ServiceProbes } from "./outage-watch.ts";
 import { pause } from "./pause.ts";
 import { PodWatch } from "./pod-watch.ts";
 import type { RunState } from "./result-store.ts";
@@ -54,6 +55,8 @@ export interface RunDependencies {
   /** The folder with the network's credentials. It is mounted only if an upgrade has a proposal. */
   readonly credentials?: string | undefined;
   readonly connector: (system: string) => Promise<Pick<ConnectorModule, "role" | "rewire" | "dataFormat" | "blocks">>;
+  /** Undefined outside a cluster. */
+  readonly probesOf?: ((spec: RunSpec) => ServiceProbes) | undefined;
   /** Returns the current time in ms since the Unix epoch. It is monotonic. */
   readonly now: () => number;
 }

@@ -1,9 +1,10 @@
 /** Outages of the cluster's own services. They are neither faults of the experiment nor damage of the network. */
 import fc from "fast-check";
+import { type ClusterService, clusterServices } from "../../../schema/results/cluster-outages.ts";
 import { logUniform, shares } from "./designs.ts";
 
 export interface DrawnClusterOutage {
-  readonly service: "dns" | "api-server";
+  readonly service: ClusterService;
   /** Requests to the service get no response, or fail at once. */
   readonly requests: "hang" | "fail";
   /** An outage that cannot span the end of a fault begins during the load. */
@@ -20,7 +21,7 @@ export interface DrawnClusterOutage {
 export const clusterOutages: fc.Arbitrary<DrawnClusterOutage | null> = fc.oneof(
   { weight: 11, arbitrary: fc.constant(null) },
   fc.record({
-    service: fc.constantFrom("dns", "api-server"),
+    service: fc.constantFrom(...clusterServices),
     requests: fc.constantFrom("hang", "fail"),
     onset: fc.constantFrom("during the load", "around the last fault", "around the end of the load", "after the load"),
     start: shares,

@@ -17,6 +17,7 @@ test.each(sliceOf(globSync("test/fixtures/verdicts/*.json").sort(), 4))("%s is j
     const truth = truthOf(timelineOf(scenario));
     assert(!isOpinion(truth), "the scenario has become a matter of opinion");
     const { verdict, reasons } = await judgeScenario(scenario);
-    expect(verdict, reasons.join("\n")).toBe(truth === "sound" ? "pass" : "fail");
+    const rightVerdict = { sound: "pass", outage: "invalid" }[truth as string] ?? "fail";
+    expect(verdict, reasons.join("\n")).toBe(rightVerdict);
   }
 });

@@ -14,7 +14,8 @@ function costOf({ scenario: { design, experiment } }: Case): number {
 }
 
 function kindOf({ scenario, truth }: Case): string {
-  const { design, damage, defect } = timelineOf(scenario);
+  const { design, damage, defect, clusterOutage } = timelineOf(scenario);
+  if (clusterOutage !== null) return `sound ${design.kind} without ${clusterOutage.service}, ${clusterOutage.onset}`;
   if (defect !== null) return `${design.kind} with ${defect.kind}`;
   if (truth === "busy") return `sound ${design.kind} on a busy machine`;
   const { hasForks, reorgs } = scenario.conditions;
@@ -45,7 +46,7 @@ function lineOf(judged: JudgedCase): string {
 }
 
 test("the cheapest case of each kind gets its recorded verdict, property states and simulated wait, and true figures", async () => {
-  const cheapestFirst = drawCases(1, { sound: 1_000, damaged: 1_000, unsafe: 500, busy: 100 }).cases.sort(
+  const cheapestFirst = drawCases(1, { sound: 1_000, damaged: 1_000, unsafe: 500, busy: 100, outage: 100 }).cases.sort(
     (one, other) => costOf(one) - costOf(other),
   );
   const byKind = Map.groupBy(cheapestFirst, kindOf);

@@ -18,6 +18,7 @@ import { loadFromMs, startsFromSaved, type Timeline } from "../timeline.ts";
 import { startChain } from "./chain.ts";
 import { Conductor, canCrash } from "./conductor.ts";
 import { writeSavedNetwork } from "./saved-network.ts";
+import { watchOutages } from "./service-probes.ts";
 import { Store } from "./store.ts";
 import { runInWorld } from "./substitutes.ts";
 import { endpointOf } from "./transport.ts";
@@ -49,7 +50,8 @@ export async function simulate(timeline: Timeline, folder: string): Promise<{ fa
   for (let worker = 0; worker < spec.workers; worker += 1)
     started.push(await startWorker(spec, worker, { world, program, conductor }));
   const work = Promise.all(started.map(({ finished }) => finished));
-  const log = await runInWorld(world, program, work);
+  const outages = watchOutages(world, work);
+  const log = await runInWorld(world, program, outages);
   const workers = await work;
   program.finish();
   world.finish();
@@ -62,7 +64,10 @@ export async function simulate(timeline: Timeline, folder: string): Promise<{ fa
   const files = {
     "experiment.yaml": source,
     "spec.json": JSON.stringify(spec),
-    "conductor.json": JSON.stringify(conductor.result(workers.map(({ doneAtMs }) => doneAtMs))),
+    "conductor.json": JSON.stringify({
+      ...conductor.result(workers.map(({ doneAtMs }) => doneAtMs)),
+      outages: await outages,
+    }),
     "environment.json": JSON.stringify(environment),
     "driver.log": log,
     [logFile]: conductor.logLines.map((line) => `${JSON.stringify(line)}\n`).join(""),

@@ -46,7 +46,7 @@ test("a lack of inotify instances gets its own advice, and a warning even if no 
   expect(summary.reasons).toMatchObject([finding]);
   const logs = { containerLimitBytes: 1, limitBytes: 1, isBestEffort: true as const };
   const unjudged = completeRun && { ...completeRun, objectives: [], spec: { ...completeRun.spec, logs } };
-  const warnings = runValidityChecks(data, unjudged).flatMap((outcome) => outcome.warnings);
+  const warnings = runValidityChecks(data, unjudged, []).flatMap((outcome) => outcome.warnings);
   expect(warnings).toContainEqual(expect.objectContaining(finding));
 });
 
@@ -79,7 +79,7 @@ test("a pattern that reaches its time limit has no count, and makes the run inva
   onTestFinished(() => rm(folder, { recursive: true }));
   await writeFile(join(folder, "logs.jsonl"), `${JSON.stringify(line)}\n`);
   const logged = await countMatchingLines(folder, [log], { batchMs: 20, totalMs: 20 });
-  const outcomes = runValidityChecks(data, completeRun && { ...completeRun, logged });
+  const outcomes = runValidityChecks(data, completeRun && { ...completeRun, logged }, []);
   expect(outcomes.flatMap(({ failures }) => failures)).toMatchObject([
     { check: "log-lines", text: expect.stringContaining("time limit") },
   ]);
