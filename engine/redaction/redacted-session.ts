@@ -13,7 +13,7 @@ const readLimitMs = 5_000;
 const maxProgressAgeMs = 5_000;
 
 /** The sources of a network's secret values, in addition to its namespace. */
-export interface SecretSources {
+interface SecretSources {
   /** A value in the experiment file is public, and a log objective may look for it. */
   readonly loaded?: { readonly source: string };
   /** The names of images that are secret inputs of a Pulumi program. */

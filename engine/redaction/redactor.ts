@@ -81,11 +81,11 @@ export class Redactor {
     return error;
   }
 
-  #add(value: string, findsPrefixes: boolean): void {
+  #add(value: string, findsParts: boolean): void {
     if (value.length < minSecretLength || this.#values.has(value)) return;
     this.#values.add(value);
-    this.#inTexts.add(value, findsPrefixes);
-    if (!ordinaryWord.test(value)) this.#inNames.add(value, findsPrefixes);
+    this.#inTexts.add(value, findsParts);
+    if (!ordinaryWord.test(value)) this.#inNames.add(value, findsParts);
   }
 
   #string(text: string, isName: boolean): string {

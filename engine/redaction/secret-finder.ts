@@ -4,7 +4,7 @@
  */
 
 /** A range of a text. `end` is exclusive. */
-export interface Span {
+interface Span {
   readonly start: number;
   readonly end: number;
 }
@@ -15,11 +15,13 @@ interface Form {
   /** The length from which its start is recognized anywhere, and the length from which it is recognized before a cut. */
   readonly minPrefix: number;
   readonly minCutPrefix: number;
+  /** If `text` is only the end of a value: the characters before it, any number of which may be present. */
+  readonly before?: string;
 }
 
 /** A shorter value occurs by chance, and replacing it would show what it is. */
 export const minSecretLength = 6;
-const minPrefixBytes = 12;
+const minPartBytes = 12;
 /** A prefix with fewer different characters, such as a run of zeros, identifies no value. */
 const minDistinctCharacters = 5;
 /** Texts are cut off without an ellipsis only at this length or later. */
@@ -54,9 +56,9 @@ export class SecretFinder {
   /** Marks the slots of those hashes, because a lookup in the map for each character would be slow. */
   readonly #slots = new Uint8Array(2 ** slotBits);
 
-  /** @param findsPrefixes False if only the complete value counts */
-  add(value: string, findsPrefixes: boolean): void {
-    for (const form of formsOf(value, findsPrefixes)) {
+  /** @param findsParts False if only the complete value counts */
+  add(value: string, findsParts: boolean): void {
+    for (const form of [...formsOf(value, findsParts), ...(findsParts ? endingOf(value) : [])]) {
       let hash = 0;
       for (let index = 0; index < minSecretLength; index += 1) hash = roll(hash, foldedAt(form.text, index));
       const others = this.#forms.get(hash) ?? [];
@@ -98,7 +100,8 @@ export class SecretFinder {
       for (const form of this.#forms.get(hash) ?? []) {
         const end = start + commonLength(form.text, text, start);
         const required = isCutAt(text, end) ? form.minCutPrefix : form.minPrefix;
-        if (end - start >= required) spans.push({ start, end });
+        if (end - start >= required)
+          spans.push({ start: start - commonEndLength(form.before ?? "", text, start), end });
       }
     }
     return spans;
@@ -112,16 +115,23 @@ function commonLength(form: string, text: string, start: number): number {
   return length;
 }
 
+function commonEndLength(form: string, text: string, end: number): number {
+  const limit = Math.min(form.length, end);
+  let length = 0;
+  while (length < limit && foldedAt(form, form.length - 1 - length) === foldedAt(text, end - 1 - length)) length += 1;
+  return length;
+}
+
 const ellipses = [toBinary("…"), "..."];
 const isCutAt = (text: string, index: number): boolean =>
   index === text.length ? index >= minCutTextLength : ellipses.some((ellipsis) => text.startsWith(ellipsis, index));
 
 /** Returns a value as it is, in hex and in Base64. For a key in hex, it also returns the key's bytes and their Base64. */
-function formsOf(value: string, findsPrefixes: boolean): Form[] {
-  const skippedBytes = findsPrefixes ? (commonStart.exec(value)?.[0].length ?? 0) : Number.POSITIVE_INFINITY;
+function formsOf(value: string, findsParts: boolean): Form[] {
+  const skippedBytes = findsParts ? (commonStart.exec(value)?.[0].length ?? 0) : Number.POSITIVE_INFINITY;
   const form = (text: string, charactersPerByte: number): Form => {
     const lengthOf = (bytes: number) => distinctivePrefixLength(text, (skippedBytes + bytes) * charactersPerByte);
-    return { text, minPrefix: lengthOf(minPrefixBytes), minCutPrefix: lengthOf(minSecretLength) };
+    return { text, minPrefix: lengthOf(minPartBytes), minCutPrefix: lengthOf(minSecretLength) };
   };
   const bytes = Buffer.from(value);
   const contents = /^([0-9a-f]{2}){16,}$/i.test(value) ? [bytes, Buffer.from(value, "hex")] : [bytes];
@@ -133,6 +143,14 @@ function formsOf(value: string, findsPrefixes: boolean): Form[] {
     form(bytes.toString("hex"), 2),
     ...contents.flatMap(base64Spellings).map((text) => form(text, 4 / 3)),
   ].filter(({ text }) => text.length >= minSecretLength);
+}
+
+/** Returns the form that finds a value whose start was cut off. The second half of an Ed25519 key pair is public. */
+function endingOf(value: string): Form[] {
+  const binary = toBinary(value);
+  const text = binary.slice(-minPartBytes);
+  if (text === binary || new Set(text).size < minDistinctCharacters || /^[0-9a-f]{128}$/i.test(value)) return [];
+  return [{ text, minPrefix: text.length, minCutPrefix: text.length, before: binary.slice(0, -text.length) }];
 }
 
 function distinctivePrefixLength(text: string, minLength: number): number {

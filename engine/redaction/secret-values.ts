@@ -8,7 +8,7 @@ import { hexPattern, keysIn, markedSecretsIn, singleLineOf } from "./key-pattern
 import { minSecretLength } from "./secret-finder.ts";
 import { secretsOfSetup } from "./setup-keys.ts";
 
-export type SecretsApi = Pick<CoreV1Api, "listNamespacedSecret">;
+type SecretsApi = Pick<CoreV1Api, "listNamespacedSecret">;
 
 /** Matches a part of a URL that is probably a token: it is long, and has letters and digits. */
 const tokenPattern = /^(?=.*\d)(?=.*[a-z]).{12,}$/i;

@@ -15,7 +15,7 @@ export class ProgramLog {
     this.#start += text.slice(0, free);
     this.#end += text.slice(free);
     if (this.#end.length <= 2 * keptCharacters.end) return;
-    // The kept part starts with a complete line, because the redaction does not recognize the end of a secret value.
+    // The kept part starts with a complete line, because the redaction does not recognize a short end of a secret value.
     const cut = this.#end.length - keptCharacters.end;
     const lineEnd = this.#end.slice(cut, cut + maxLineLength).indexOf("\n");
     this.#omitted += cut + lineEnd + 1;

@@ -80,6 +80,16 @@ describe("a value that is cut off", () => {
     expect(redactorOf(url).text(`said "${url.slice(0, -4)}", twice`)).toBe(`said "${filler(url.length - 4)}", twice`);
   });
 
+  test("is replaced if only its last twelve characters or more are left", () => {
+    for (const length of [12, 13, 63])
+      expect(redactorOf(key).text(`stderr: ${key.slice(-length)} is wrong`)).toBe(`stderr: ${filler(length)} is wrong`);
+  });
+
+  test("does not hide the public half of a key pair", () => {
+    const publicKey = hash("sha256", "public");
+    expect(redactorOf(key + publicKey).text(`${key} ${publicKey}`)).toBe(`${filler(64)} ${publicKey}`);
+  });
+
   test("hides no text that shares only a scheme, a word or a run of zeros with it", () => {
     const text = `https://docs.example.org validator 0x${"0".repeat(64)}`;
     expect(redactorOf(url, "validator-password", "1".padStart(64, "0")).text(text)).toBe(text);
