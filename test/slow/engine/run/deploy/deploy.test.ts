@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
+import { createReporter } from "../../../../../engine/events.ts";
 import { withStartupWatch } from "../../../../../engine/run/deploy/deploy.ts";
 import { loadExperiment } from "../../../../../schema/load.ts";
 import { SchedulingFailure } from "../../../../../targets/unschedulable-pods.ts";
@@ -26,7 +27,7 @@ test("an unschedulable pod ends the deployment, unless the update has not reache
     if (path.endsWith("orrery-kv/pods")) vi.setSystemTime(Date.now() + 45_000);
   };
   const server = await stubCluster({ store, onRequest });
-  const reporter = { emit: vi.fn(), info: vi.fn(), warn: vi.fn() };
+  const onEvent = vi.fn();
   const { signal } = new AbortController();
   const network = {
     loaded: await loadExperiment("examples/kv.yaml"),
@@ -35,7 +36,7 @@ test("an unschedulable pod ends the deployment, unless the update has not reache
       kubeconfig: await writeKubeconfig(join(await fakeHome(), "kubeconfig"), "it", server),
       context: "it",
     },
-    reporter: reporter as never,
+    reporter: createReporter(onEvent),
     signals: { command: signal, children: signal },
   };
   const failure = await withStartupWatch(network, signal, async ({ children }, images) => {
@@ -43,7 +44,9 @@ test("an unschedulable pod ends the deployment, unless the update has not reache
     await once(children, "abort");
     throw new Error("Pulumi was interrupted");
   }).catch((error: unknown) => error);
-  expect(reporter.warn).toHaveBeenCalledWith(expect.stringContaining(message));
+  expect(onEvent).toHaveBeenCalledWith(
+    expect.objectContaining({ type: "warning", text: expect.stringContaining(message) }),
+  );
   expect(failure).toBeInstanceOf(SchedulingFailure);
   expect(String(failure)).toContain(`: conductor-0 in orrery-kv cannot be scheduled: ${message}`);
 }, 60_000);
