@@ -32,10 +32,13 @@ export function reportCardRows(record: StudyRecord): ReportCardRow[] {
   const { scenarios = [], runs, repeat } = record;
   return scenarios.map(({ name, description, skipped }): ReportCardRow => {
     const row = { name, description: upperFirst(description) };
-    if (skipped !== undefined) return { ...row, state: "skipped", result: `${upperFirst(skipped)}.` };
     const own = runsOfScenario(name, runs);
     const passed = own.filter(({ verdict }) => verdict === "pass");
     const failed = own.find(({ verdict }) => verdict === "fail");
+    if (skipped !== undefined) {
+      const earlier = failed === undefined ? "" : ` It failed earlier, in run ${record.experiment}/${failed.run}.`;
+      return { ...row, state: "skipped", result: `${upperFirst(skipped)}.${earlier}` };
+    }
     if (failed === undefined && runsLeft({}, own, repeat) > 0) {
       const result = hasBrokenBaseline(runs, repeat)
         ? `The network must pass ${baselineScenario} first.`
@@ -82,6 +85,10 @@ export function reportCardHeadline(record: StudyRecord): string {
     const names = namesOf(state as ScenarioState);
     return names.length === 0 ? [] : `${label}: ${names.join(", ")}.`;
   });
+  const failedEarlier = namesOf("skipped").filter((name) =>
+    runsOfScenario(name, record.runs).some(({ verdict }) => verdict === "fail"),
+  );
+  if (failedEarlier.length > 0) others.unshift(`Failed earlier, and not selected now: ${failedEarlier.join(", ")}.`);
   const worse = rows.flatMap(({ name, run }) => (hasCaveats(run) ? name : []));
   const caveats =
     worse.length === 0 ? "" : `, but ${formatNames(worse)} ${worse.length === 1 ? "has" : "have"} caveats`;
@@ -91,8 +98,11 @@ export function reportCardHeadline(record: StudyRecord): string {
 /** Returns sentences on the limits of the card: what its runs cannot see, and by how much their times were scaled. */
 export function reportCardNotes(record: StudyRecord): string[] {
   const scale = Math.max(...record.runs.map(({ settings }) => timingIn(settings).scale));
+  const decided = reportCardRows(record).filter(({ run }) => run !== undefined);
+  const kept = decided.flatMap(({ name, run }) => (run?.keptFrom === undefined ? [] : name));
   return [
-    ...blindSpotNotes(reportCardRows(record).filter(({ run }) => run !== undefined)),
+    ...(kept.length > 0 ? [`Earlier commands ran ${formatNames(kept)} on the same build.`] : []),
+    ...blindSpotNotes(decided),
     ...(record.runs.some(({ details }) => details?.faultsMs.length)
       ? ["A fault lasts until its links are restored or its members are ready again."]
       : []),

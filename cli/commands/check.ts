@@ -16,7 +16,7 @@ interface CheckOptions extends StudyCommandOptions {
 /** `orrery check <experiment>`: runs the standard scenarios on an experiment's network and load. */
 export const command = studyCommand()
   .argument("<experiment>", "experiment file; the scenarios replace its faults and actions")
-  .option("--only <scenarios>", "run only these scenarios after no-fault, such as wipe,restart-all", parseListOption)
+  .option("--only <scenarios>", "add only these scenarios to the card, such as wipe,restart-all", parseListOption)
   .option("--skip <scenarios>", "omit these scenarios", parseListOption)
   .option("--scale <factor>", "multiply all times by at least this factor, for a slow network", parsePositiveInteger)
   .option("--write <folder>", "write the scenarios as experiment files instead of running them; needs no cluster")

@@ -23,7 +23,7 @@ export const studyCommand = (): Command =>
   targetCommand()
     .option(...setOption)
     .option("-o, --results <folder>", "results folder", "results")
-    .option("--restart", "start from scratch instead of resuming after an interruption")
+    .option("--restart", "start from scratch instead of using the runs of an earlier command")
     .option("--budget <duration>", "time limit, such as 20m; the same command continues later", parseDurationOption)
     .addOption(parallelOption("auto for report cards and fault searches, otherwise 1"))
     .option("--keep-failed", "stop at the first run that fails, and keep its network for diagnosis")

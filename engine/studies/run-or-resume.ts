@@ -47,6 +47,8 @@ export async function runOrResumeStudy(
     const results = resolve(options.results);
     const { record, claim } = await initialRecord(study, { ...options, results }, session.reporter);
     const stored = new StoredStudy(results, record);
+    // The reports of a card with kept runs are written even if no further run starts.
+    if (record.runs.length > 0) await stored.update({});
     try {
       await slots.removeLeftovers(startedRunsOf(stored.record).map(({ slot }) => slot));
       const kept = await runInSlots({ study, file, options: { ...options, results }, stored, claim }, slots, session);

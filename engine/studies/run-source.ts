@@ -10,6 +10,8 @@ export interface PlannedRun {
   readonly text?: string;
   /** The expected duration of the load. */
   readonly loadMs: number;
+  /** The expected load of the run that this one only prepares. The budget must cover both. */
+  readonly preparedLoadMs?: number | undefined;
   /** True if the run must not use the network that the slot may have. */
   readonly needsNewNetwork: boolean;
   /** Fields that are stored with the run from its start. */

@@ -31,9 +31,13 @@ export async function runScenarios(
 ): Promise<StudyRecord> {
   const source = new ScenarioSource(study, initialRecord);
   const record = await executeStudy(study, initialRecord, source, dependencies);
-  if (source.lacksBaseline(record.runs) && remainingScenarios(scenarioPlanOf(study), record.runs).length > 0) {
+  if (remainingScenarios(scenarioPlanOf(study), record.runs).length === 0) return record;
+  if (source.lacksBaseline(record.runs)) {
     const reason = `each new network must pass ${baselineScenario} first, and its last ${maxInvalidRuns} runs were invalid`;
     dependencies.reporter.warn(`the card is incomplete: ${reason}`);
+  } else if (dependencies.budgetMs !== undefined && record.runs.slice(initialRecord.runs.length).every(isBaseline)) {
+    const reason = `each command deploys a new network, which must pass ${baselineScenario} first`;
+    dependencies.reporter.warn(`no scenario with a fault fit into the budget: ${reason}. Raise --budget.`);
   }
   return record;
 }
@@ -77,7 +81,13 @@ class ScenarioSource implements RunSource {
     const scenario = wantsNetwork
       ? scenarios.find(({ name }) => name === baselineScenario)
       : waiting.find((one) => one.standard === undefined);
-    return scenario && { ...this.#runOf(scenario, runs), needsNewNetwork: previous !== undefined };
+    if (scenario === undefined) return undefined;
+    const planned = { ...this.#runOf(scenario, runs), needsNewNetwork: previous !== undefined };
+    const isDecided = runsLeft({ scenario: scenario.name }, runs, repeat) === 0;
+    if (!isDecided || standard[0] === undefined) return planned;
+    // The card already has the baseline's verdict, so this run is useful only if a scenario follows it.
+    const text = `${scenario.name} again, because a new network needs older data that a fault could destroy`;
+    return { ...planned, text, preparedLoadMs: this.#runOf(standard[0], runs).loadMs };
   }
 
   outlook(state: StudyState): string {

@@ -92,7 +92,8 @@ class StudyLoop {
     const previous = this.#pool.hasNetwork(slot) ? this.#previous.get(slot) : undefined;
     const planned = this.#source.next({ number: slot, previous: previous === "lost" ? undefined : previous }, state);
     if (planned === undefined) return undefined;
-    this.#isOverBudget = performance.now() + planned.loadMs + state.overheadMs > this.#endMs;
+    const preparedMs = planned.preparedLoadMs === undefined ? 0 : planned.preparedLoadMs + state.overheadMs;
+    this.#isOverBudget = performance.now() + planned.loadMs + state.overheadMs + preparedMs > this.#endMs;
     if (this.#isOverBudget) return undefined;
     const { reporter, progress } = this.#dependencies;
     const place = state.slots > 1 ? ` in slot ${slot}` : "";

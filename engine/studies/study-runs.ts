@@ -57,9 +57,10 @@ export class StudyRuns extends StackRuns implements StudyRunner {
     const startedMs = performance.now();
     const { runs, programs = {} } = this.#history.record();
     const deployed = needsNewNetwork || !this.isDeployed(loaded);
+    const hasOnlyKeptRuns = runs.length > 0 && runs.every(({ keptFrom }) => keptFrom !== undefined);
     if (needsNewNetwork) await this.#replaceNetwork(loaded);
-    // A network that the study owns before it has deployed a program holds the data of another build.
-    else if (Object.keys(programs).length === 0) await this.discardNetwork(loaded);
+    // A network that the study owns before its first run holds the data of another build, or the fault of an interrupted run.
+    else if (Object.keys(programs).length === 0 || hasOnlyKeptRuns) await this.discardNetwork(loaded);
     const request = await this.prepareRun(loaded, run);
     await this.#recordPrograms(loaded);
     const outcome = await this.slot.execute({

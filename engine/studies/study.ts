@@ -8,6 +8,7 @@ import {
   type StudyPlan,
 } from "../../analysis/study/next-run.ts";
 import { remainingScenarios } from "../../analysis/study/scenario-runs.ts";
+import { fingerprintOf } from "../../schema/files/canonical-json.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
 import { hasTwins, type LoadedStudy, type StudyPoint } from "../../schema/study/load.ts";
 import { type StudyRecord, settingsText, studyRecordVersion } from "../../schema/study/record.ts";
@@ -27,6 +28,7 @@ export const newStudyRecord = (study: LoadedStudy, now: Date): StudyRecord => ({
   id: newRunId(now),
   experiment: study.base.experiment.name,
   digest: study.digest,
+  inputs: study.inputs,
   programs: {},
   vary: Object.fromEntries(Object.entries(study.vary).map(([path, values]) => [path, [...values]])),
   repeat: study.repeat,
@@ -35,7 +37,12 @@ export const newStudyRecord = (study: LoadedStudy, now: Date): StudyRecord => ({
   ...(study.break?.without && { excludedFaults: study.break.without }),
   ...(study.break?.omitted && { omittedFaults: [...study.break.omitted] }),
   ...(study.scenarios && {
-    scenarios: study.scenarios.map(({ name, description, skipped }) => ({ name, description, skipped })),
+    scenarios: study.scenarios.map(({ name, description, skipped, digest }) => ({
+      name,
+      description,
+      skipped,
+      digest: digest && fingerprintOf([digest, study.scale, study.repeat, study.key ?? ""]),
+    })),
     haltMetric: haltMetricOf(study.base.experiment),
   }),
   runs: [],

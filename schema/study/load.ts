@@ -23,6 +23,7 @@ import {
 } from "./fault-choices.ts";
 import { defaultRecoverMs, type FaultSearchSettings } from "./fault-search.ts";
 import { useFormerNames } from "./former-names.ts";
+import { type StudyInputs, studyInputsOf } from "./inputs.ts";
 import { combinationsOf, type Settings, settingsText } from "./record.ts";
 import { loadScenarioRun, loadScenarios, type Scenario } from "./scenarios.ts";
 import { type SearchRange, searchRange } from "./search-range.ts";
@@ -68,6 +69,7 @@ export interface LoadedStudy {
   readonly base: LoadedExperiment;
   /** A digest of the experiment and the search settings. Runs with the same digest belong to the same study. */
   readonly digest: string;
+  readonly inputs: StudyInputs;
   /** Loads the experiment with the given field overrides. */
   readonly experimentWith: (settings: Settings) => LoadedExperiment;
 }
@@ -166,6 +168,10 @@ async function loadStudyDocument(
     points,
     base,
     digest: createHash("sha256").update(identity).digest("hex"),
+    inputs: studyInputsOf(base.experiment, {
+      "capacity search": study.find,
+      ...(study.break && { "fault search": study.break, seed: study.seed, "varied fields": vary, control }),
+    }),
     experimentWith,
   };
 }
@@ -207,7 +213,9 @@ export function withScenarios(
   const digest = createHash("sha256")
     .update(identity + (study.key ?? ""))
     .digest("hex");
-  return { ...study, scenarios, vary: { scenario: names }, points, digest, experimentWith };
+  const { scale, repeat, key } = study;
+  const inputs = studyInputsOf(study.base.experiment, { scale, repeat, "tested content": key });
+  return { ...study, scenarios, vary: { scenario: names }, points, digest, inputs, experimentWith };
 }
 
 /** Removes fault kinds from a search. Its digest changes, because a search can only be resumed with the same choices. */
@@ -215,7 +223,8 @@ export function withoutFaults(study: LoadedStudy, omitted: readonly WrittenFault
   if (study.break === undefined || omitted.length === 0) return study;
   const choices = study.break.choices.filter(({ fault }) => !omitted.includes(fault.kind));
   const digest = createHash("sha256").update(`${study.digest} ${omitted.join()}`).digest("hex");
-  return { ...study, break: { ...study.break, choices, omitted }, digest };
+  const inputs = { ...study.inputs, "the faults that the cluster supports": omitted.join() };
+  return { ...study, break: { ...study.break, choices, omitted }, digest, inputs };
 }
 
 /**

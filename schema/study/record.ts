@@ -82,6 +82,8 @@ const studyRunSchema = z.strictObject({
   lackedCpu: z.literal(true).optional(),
   /** True for an invalid run that was repeated with fewer slots. It does not count as an attempt. */
   isDiscounted: z.literal(true).optional(),
+  /** The ID of the earlier report card that executed the run, if this card took it over. */
+  keptFrom: z.string().optional(),
   /** Everything that comparisons need, so that run folders can be deleted. */
   record: runRecordSchema,
 });
@@ -134,6 +136,10 @@ export const studyRecordSchema = z.strictObject({
   experiment: z.string(),
   /** A digest of the experiment and the settings that the runs of this study must share. */
   digest: z.string(),
+  /** Fingerprints of the experiment's fields and the study's settings, by name. Absent in records of earlier versions. */
+  inputs: z.record(z.string(), z.string()).optional(),
+  /** The cluster target of a report card. Absent in records of earlier versions. */
+  cluster: z.string().optional(),
   /** The digests of the images and the project code that its runs have used. Absent in records of earlier versions. */
   programs: z.record(z.string(), z.string()).optional(),
   vary: z.record(z.string(), z.array(z.string())),
@@ -151,7 +157,15 @@ export const studyRecordSchema = z.strictObject({
   upgradeVariations: z.array(z.string()).optional(),
   /** The rows of a report card. Present only for studies with scenarios. `skipped` is the reason why one does not run. */
   scenarios: z
-    .array(z.strictObject({ name: z.string(), description: z.string(), skipped: z.string().optional() }))
+    .array(
+      z.strictObject({
+        name: z.string(),
+        description: z.string(),
+        skipped: z.string().optional(),
+        /** Two cards can share the runs of a scenario only if it has the same digest in both. */
+        digest: z.string().optional(),
+      }),
+    )
     .optional(),
   /** The metric in which a report card states the longest halt. */
   haltMetric: z.string().optional(),

@@ -4,6 +4,7 @@ import { yamlText } from "../advice/format-fix.ts";
 import { closestName, suggestionText } from "../advice/suggestion.ts";
 import { InputError, type Problem } from "../errors.ts";
 import { faultTraits, lateStartKinds, type WrittenFaultKind } from "../faults/faults.ts";
+import { fingerprintOf } from "../files/canonical-json.ts";
 import { type Changes, experimentLoader, type LoadedExperiment } from "../load.ts";
 import { systemOf } from "../systems/index.ts";
 import { parseDuration } from "../units.ts";
@@ -20,6 +21,8 @@ export interface Scenario {
   readonly standard?: StandardScenario;
   /** The reason why the scenario does not run. */
   readonly skipped?: string;
+  /** Identifies the scenario's experiment, whichever scenarios are selected. Absent if the network cannot run it. */
+  readonly digest?: string;
   /** @param shared Overrides that let standard scenarios share one deployment */
   load(timing: ScenarioTiming, shared?: Changes): LoadedExperiment;
 }
@@ -101,26 +104,26 @@ function loadStandardScenarios(
     const { name, description, whyFatal } = standard;
     const load: Scenario["load"] = (timing, shared) =>
       loadWith({ ...standardSettings(standard, experiment, timing), ...shared });
-    const skipped = whyFatal ?? whyUnsupported(name, load);
     return {
       name,
       description: requiresProgress(standard, experiment) ? `${description}; the network must continue` : description,
       standard,
       load,
-      ...(skipped !== undefined && { skipped }),
+      ...(whyFatal === undefined ? validateScenario(name, load) : { skipped: whyFatal }),
     };
   });
 }
 
-/** Returns the reason why the network does not support a scenario's fault, if it does not. */
-function whyUnsupported(name: string, load: Scenario["load"]): string | undefined {
+const digestOf = ({ source, experiment }: LoadedExperiment): string => fingerprintOf([source, experiment]);
+
+/** Returns the digest of a scenario, or the reason why the network does not support its fault. */
+function validateScenario(name: string, load: Scenario["load"]): Pick<Scenario, "digest" | "skipped"> {
   try {
-    load(defaultTiming);
-    return undefined;
+    return { digest: digestOf(load(defaultTiming)) };
   } catch (error) {
     if (!(error instanceof InputError)) throw error;
     const ofFault = error.problems.find(({ path }) => path.startsWith("faults"));
-    if (ofFault !== undefined) return ofFault.rule.replace(/\.$/, "");
+    if (ofFault !== undefined) return { skipped: ofFault.rule.replace(/\.$/, "") };
     throw new InputError(error.problems.map((problem) => ({ ...problem, at: `scenario ${name}` })));
   }
 }
@@ -128,7 +131,12 @@ function whyUnsupported(name: string, load: Scenario["load"]): string | undefine
 /** A file runs under the name of the study's experiment, which identifies the stack and the results. */
 async function loadScenarioFile(file: string, base: LoadedExperiment): Promise<Scenario> {
   const loaded = (await experimentLoader(file))({ ...base.changes, name: JSON.stringify(base.experiment.name) });
-  return { name: basename(file).replace(/\.[^.]*$/, ""), description: `the experiment in ${file}`, load: () => loaded };
+  return {
+    name: basename(file).replace(/\.[^.]*$/, ""),
+    description: `the experiment in ${file}`,
+    digest: digestOf(loaded),
+    load: () => loaded,
+  };
 }
 
 /** Returns the kinds of faults that the standard scenarios inject, without those of skipped scenarios. */

@@ -58,8 +58,8 @@ test("a record without programs opens, but its runs are not credited to the curr
 });
 
 test("a changed experiment does not inherit a network that may be the user's", async () => {
-  const { resume } = await unfinishedCard({ digest: "other", current: null });
-  expect(await resume()).toEqual(restart(/the experiment, a file that it includes/, false));
+  const { resume } = await unfinishedCard({ digest: "other", scenarios: [], current: null });
+  expect(await resume()).toEqual(restart(/its text, a scenario or the version of Orrery changed/, false));
 });
 
 test("a rebuild between two runs stops the card", async () => {

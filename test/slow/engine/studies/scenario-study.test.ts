@@ -44,7 +44,8 @@ async function simulate(study: LoadedStudy, behavior: Behavior, from?: StudyReco
   const save = async (changed: StudyRecord) => {
     record = changed;
   };
-  const reporter = { info: () => undefined, warn: () => undefined };
+  const warnings: string[] = [];
+  const reporter = { info: () => undefined, warn: (text: string) => void warnings.push(text) };
   const runner = { execute, recover: async () => undefined };
   await runScenarios(study, record, { runner, save, reporter, now: clock(), budgetMs }).catch((error: Error) => {
     if (error.message !== "killed") throw error;
@@ -54,7 +55,7 @@ async function simulate(study: LoadedStudy, behavior: Behavior, from?: StudyReco
   const redeployed = steps.flatMap(({ needsNewNetwork, settings: { scenario } }, index) =>
     needsNewNetwork ? [scenario === "no-fault" ? steps[index + 1]?.settings.scenario : scenario] : [],
   );
-  return { record, steps, stepOf, redeployed };
+  return { record, steps, stepOf, redeployed, warnings };
 }
 
 describe("a report card", () => {
@@ -120,6 +121,23 @@ describe("a report card", () => {
     expect((await simulate(cometbft, () => undefined, killed.record, 1_000)).steps).toEqual([]);
     const resumed = await simulate(cometbft, () => undefined, killed.record);
     expect([resumed.steps.length, resumed.redeployed, studyOutcome(resumed.record)]).toEqual([6, ["split"], "pass"]);
+  });
+
+  test("repeats no-fault within a budget only if a scenario can follow it", async () => {
+    const { record } = await simulate(cometbft, (name) => {
+      if (name === "restart-one") throw new Error("killed");
+      return undefined;
+    });
+    const idle = { ...record, current: null };
+    // With the assumed overhead, no-fault takes 45 s and restart-one takes 45 s.
+    const short = await simulate(cometbft, () => undefined, idle, 60_000);
+    expect([short.steps, short.warnings]).toEqual([
+      [],
+      [expect.stringMatching(/must pass no-fault first. Raise --budget/)],
+    ]);
+    const long = await simulate(cometbft, () => undefined, idle, 100_000);
+    expect(long.steps.slice(0, 2).map(({ settings }) => settings.scenario)).toEqual(["no-fault", "restart-one"]);
+    expect(long.warnings).toEqual([]);
   });
 
   test("adapts its times to slow finality and slow restarts", async () => {
