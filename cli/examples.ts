@@ -46,14 +46,18 @@ export function exampleCopy(file: string): ExampleCopy {
   return { files: new Map([study, ...files]), reused };
 }
 
+/** Returns the files of a connector's folder, without what a build in a checkout has left there. */
+const sourceFilesIn = (folder: string): string[] =>
+  readdirSync(examplePath(folder), { withFileTypes: true }).flatMap((entry) => {
+    const path = `${folder}/${entry.name}`;
+    if (entry.isFile()) return [path];
+    return entry.name === "src" ? sourceFilesIn(path) : [];
+  });
+
 /** Variants of an example share included files, so an included file that already exists is kept. */
 function experimentCopy(experiment: string): ExampleCopy {
   const named = (pattern: RegExp) => [...readExample(experiment).matchAll(pattern)].map(([, path = ""]) => path);
-  const ofPrograms = [...new Set(named(/\.\/(connectors\/[\w-]+)/g))].flatMap((folder) =>
-    readdirSync(examplePath(folder), { withFileTypes: true }).flatMap((one) =>
-      one.isFile() ? `${folder}/${one.name}` : [],
-    ),
-  );
+  const ofPrograms = [...new Set(named(/\.\/(connectors\/[\w-]+)/g))].flatMap(sourceFilesIn);
   const included = [...named(/!file ([\w./-]+)/g), ...ofPrograms];
   const missing = included.filter((file) => !existsSync(file));
   const reused = included.filter((file) => existsSync(file) && readFileSync(file, "utf8") !== readExample(file));

@@ -97,7 +97,9 @@ export const command = new Command()
       await writeFile(file, text);
     }
     const written = [...files.keys()].map((file) => relative(process.cwd(), file));
-    if (await addLines(join(project, ".gitignore"), gitignoreEntries)) written.push(".gitignore");
+    const buildScripts = written.filter((file) => basename(file) === "build.sh");
+    const outputs = buildScripts.map((file) => `${relative(project, dirname(file))}/target/`);
+    if (await addLines(join(project, ".gitignore"), [...gitignoreEntries, ...outputs])) written.push(".gitignore");
     const npmSettings = (await lacksGitSetting(project)) ? [allowGit] : [];
     // A program cannot import a linked checkout, because only an installed package is compiled.
     if (options.pulumi === true && isNew && !isInstalled) npmSettings.push("install-links=true");
@@ -107,10 +109,11 @@ export const command = new Command()
       console.info(`orrery.yml runs ${tested.join(", ")}`);
       for (const problem of await runnerProblems(project)) console.warn(problem);
     }
-    // A connector can have packages of its own.
+    // A connector can have packages of its own, or a script that compiles it.
     const packages = written.filter((file) => basename(file) === "package.json" && resolve(file) !== manifest);
     const install = [...(isNew ? [""] : []), ...packages.map((file) => ` --prefix ${dirname(file)}`)]
       .map((flags) => `npm install${flags} && `)
+      .concat(buildScripts.map((file) => `sh ${file} && `))
       .join("");
     for (const file of reused) console.info(`${experiment} uses your existing ${file}, which was not overwritten`);
     const next = options.pulumi === true ? await pulumiSteps(install) : nextSteps(experiment, install);

@@ -30,6 +30,8 @@ async function createExample(name: string) {
   expect(written.code, written.stderr).toBe(0);
   const [, packages] = /npm install --prefix (\S+)/.exec(written.stdout) ?? [];
   if (packages !== undefined) await run("npm", ["install", "--prefix", packages], { cwd: project.folder });
+  const [, script] = /sh (\S+build\.sh)/.exec(written.stdout) ?? [];
+  if (script !== undefined) await run("sh", [script], { cwd: project.folder });
   return project;
 }
 
@@ -52,19 +54,22 @@ workload: {operations: {ping: 1}, arrival: {rate: 20/s}, timeout: 2s, phases: {w
 `;
 
 describeExtended("the examples of connector programs", () => {
-  test.skipIf(!cluster.available).each(["connector-go", "connector-typescript", "connector-python", "neo"])(
-    "the example %s conforms, and passes with a kill and a partition",
-    async (name) => {
-      const project = await createExample(name);
-      const conformance = await orrery(["conformance", project.file], cluster.environment());
-      expect(conformance.code, conformance.stdout + conformance.stderr).toBe(0);
-      expect(conformance.stdout).toContain("kept    the connector answers other calls while one waits");
-      expect(conformance.stdout).toContain("kept    the connector reports a failed read as an error");
-      const outcome = await project.run();
-      expectVerdict(outcome, "pass");
-      expect(outcome.summary.faults.map(({ kind }) => kind)).toEqual(["kill", "partition"]);
-    },
-  );
+  test.skipIf(!cluster.available).each([
+    ["connector-go", "partition"],
+    ["connector-typescript", "partition"],
+    ["connector-python", "partition"],
+    ["connector-rust", "pause"],
+    ["neo", "partition"],
+  ])("the example %s conforms, and passes with a kill and a %s", async (name, fault) => {
+    const project = await createExample(name);
+    const conformance = await orrery(["conformance", project.file], cluster.environment());
+    expect(conformance.code, conformance.stdout + conformance.stderr).toBe(0);
+    expect(conformance.stdout).toContain("kept    the connector answers other calls while one waits");
+    expect(conformance.stdout).toContain("kept    the connector reports a failed read as an error");
+    const outcome = await project.run();
+    expectVerdict(outcome, "pass");
+    expect(outcome.summary.faults.map(({ kind }) => kind)).toEqual(["kill", fault]);
+  });
 
   test.skipIf(!cluster.available)("Neo fails if its members acknowledge transactions and drop them", async () => {
     const project = await createExample("neo");

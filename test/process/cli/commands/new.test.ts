@@ -102,6 +102,24 @@ test("a chain with twins gets a workflow without a report card, and the reason",
   expect(stdout).not.toContain("-card.yaml");
 });
 
+test("the Rust connector comes with its sources, a build command, and an entry in .gitignore", async () => {
+  const { stdout, stderr } = await execute(process.execPath, [resolve("cli/orrery.js"), "new", "connector-rust"], {
+    cwd,
+  });
+  expect(stdout, stderr).toContain("sh connectors/redis-rust/build.sh && npx orrery run connector-rust.yaml");
+  expect((await readdir(join(cwd, "connectors/redis-rust"), { recursive: true })).sort()).toEqual([
+    ".dockerignore",
+    "Cargo.lock",
+    "Cargo.toml",
+    "Dockerfile",
+    "build.sh",
+    "src",
+    "src/main.rs",
+    "src/protocol.rs",
+  ]);
+  expect(await readFile(join(cwd, ".gitignore"), "utf8")).toContain("\nconnectors/redis-rust/target/\n");
+});
+
 test("the CometBFT example needs at most 50 lines of YAML, 15 lines of script and no connector", async () => {
   const { stdout, stderr } = await orreryNew("cometbft");
   expect(JSON.parse(stdout), stderr).toEqual(["cometbft.yaml", "setup/cometbft.sh", "package.json", ".gitignore"]);

@@ -1,0 +1,439 @@
+experiment:
+  actions: []
+  faults: [{at: 3000, kind: kill, target: {ordinals: [0]}}, {at: 20000, for: 5000, kind: pause, target: {ordinals: [0]}}]
+  name: connector-rust
+  network:
+    command: [redis-server, --dir, /data, --appendonly, yes, --appendfsync, always, --protected-mode, no]
+    connector:
+      command: [connector]
+      cpu: 0.1
+      cpuLimit: 2
+      env: {}
+      image: {files: {/usr/local/bin/connector: examples/connectors/redis-rust/target/connector}}
+      memory: 536870912
+    cpu: 0.25
+    env: {}
+    files: {}
+    groups: {}
+    image: {packages: [redis-server]}
+    memory: 268435456
+    nodeSelectorTerms: []
+    operations: {get: {call: get, headers: {}, reads: body}, set: {call: set, headers: {}, writes: true}}
+    ports: {redis: 6379}
+    readOnlyRootFilesystem: true
+    replicas: 1
+    system: custom
+    volume: {path: /data, storage: 1073741824}
+  objectives: [{kind: count, max: 0, metric: lost_writes}, {kind: ratio, metric: linearizable, min: 1}]
+  observe: {goose: false, grafana: false, prometheus: false, retention: 86400000, storage: 2147483648}
+  schema: orrery/v1
+  seed: 1
+  workload:
+    arrival: {process: uniform, rate: 50}
+    operations: {get: 4, set: 1}
+    parameters: {distribution: uniform, keys: 100, valueSize: 32}
+    phases: {cooldown: 2000, measure: 35000, warmup: 3000}
+    timeout: 5000
+    workers: 1
+graph:
+  - {pulumi:pulumi:Stack$pulumi:providers:kubernetes::cluster: {}}
+  - {pulumi:pulumi:Stack$orrery:components:Simulation::simulation: {}}
+  - orrery:components:Simulation$kubernetes:core/v1:Namespace::simulation-namespace:
+      metadata:
+        labels:
+          owner: simulation connector-rust connector-rust
+          pod-security.kubernetes.io/enforce: restricted
+          pod-security.kubernetes.io/enforce-version: latest
+        name: orrery-connector-rust
+  - orrery:components:Simulation$kubernetes:networking.k8s.io/v1:NetworkPolicy::simulation-deny-all:
+      metadata: {labels: {owner: simulation connector-rust connector-rust}, namespace: orrery-connector-rust}
+      spec: {podSelector: {}, policyTypes: [Ingress, Egress]}
+  - orrery:components:Simulation$kubernetes:core/v1:ConfigMap::simulation-stored-data:
+      data: {name: connector-rust, network.system: custom, network.volume.storage: 1Gi, storageClass: standard}
+      metadata: {labels: {owner: simulation connector-rust connector-rust}, name: stored-data, namespace: orrery-connector-rust}
+  - {orrery:components:Simulation$orrery:observability:Observability::observability: {}}
+  - {orrery:components:Simulation$orrery:custom:CustomNetwork::network: {}}
+  - orrery:custom:CustomNetwork$kubernetes:core/v1:Service::network-member-service:
+      metadata:
+        annotations: {pulumi.com/skipAwait: "true"}
+        labels: {orrery.dev/group: member, owner: network connector-rust custom}
+        name: member
+        namespace: orrery-connector-rust
+      spec:
+        clusterIP: None
+        ports: [{name: redis, port: 6379}]
+        publishNotReadyAddresses: true
+        selector: {app.kubernetes.io/instance: connector-rust, app.kubernetes.io/name: custom, orrery.dev/group: member}
+  - orrery:custom:CustomNetwork$kubernetes:apps/v1:StatefulSet::network-member:
+      metadata:
+        annotations: {pulumi.com/waitFor: "jsonpath={$[?@.readyReplicas == $.spec.replicas && @.updatedReplicas == $.spec.replicas]}"}
+        labels: {orrery.dev/group: member, owner: network connector-rust custom}
+        name: member
+        namespace: orrery-connector-rust
+      spec:
+        podManagementPolicy: Parallel
+        replicas: 1
+        selector: {matchLabels: {app.kubernetes.io/instance: connector-rust, app.kubernetes.io/name: custom, orrery.dev/group: member}}
+        serviceName: member
+        template:
+          metadata:
+            annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict: "false", karpenter.sh/do-not-disrupt: "true"}
+            labels: {orrery.dev/group: member, owner: network connector-rust custom}
+          spec:
+            automountServiceAccountToken: false
+            containers:
+              - command: [redis-server, --dir, /data, --appendonly, yes, --appendfsync, always, --protected-mode, no]
+                env:
+                  - {name: ORRERY_POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+                  - {name: ORRERY_ORDINAL, valueFrom: {fieldRef: {fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']"}}}
+                  - {name: ORRERY_HOST, value: $(ORRERY_POD).member.orrery-connector-rust.svc.cluster.local}
+                image: orrery.dev/packages__redis-server:0123456789ab
+                imagePullPolicy: IfNotPresent
+                name: member
+                ports: [{containerPort: 6379, name: redis}]
+                readinessProbe: {periodSeconds: 1, tcpSocket: {port: 6379}, timeoutSeconds: 2}
+                resources: {limits: {cpu: 500m, memory: 256Mi}, requests: {cpu: 250m, memory: 256Mi}}
+                securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, readOnlyRootFilesystem: true}
+                volumeMounts: [{mountPath: /tmp, name: tmp}, {mountPath: /data, name: data}]
+              - command: [/bin/busybox, sleep, infinity]
+                image: orrery.dev/shell:0123456789ab
+                imagePullPolicy: IfNotPresent
+                name: shell
+                resources: {limits: {cpu: 500m, memory: 16Mi}, requests: {cpu: 1m, memory: 8Mi}}
+                securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, readOnlyRootFilesystem: true}
+                volumeMounts: [{mountPath: /tmp, name: tmp}, {mountPath: /data, name: data}]
+            enableServiceLinks: false
+            securityContext:
+              fsGroup: 65532
+              fsGroupChangePolicy: OnRootMismatch
+              runAsGroup: 65532
+              runAsNonRoot: true
+              runAsUser: 65532
+              seccompProfile: {type: RuntimeDefault}
+            shareProcessNamespace: true
+            topologySpreadConstraints:
+              - labelSelector: {matchLabels: {app.kubernetes.io/instance: connector-rust, app.kubernetes.io/name: custom, orrery.dev/group: member}}
+                maxSkew: 1
+                topologyKey: kubernetes.io/hostname
+                whenUnsatisfiable: ScheduleAnyway
+            volumes: [{emptyDir: {}, name: tmp}]
+        volumeClaimTemplates:
+          - metadata: {name: data}
+            spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}, storageClassName: standard}
+  - orrery:custom:CustomNetwork$kubernetes:policy/v1:PodDisruptionBudget::network-member-budget:
+      metadata: {labels: {orrery.dev/group: member, owner: network connector-rust custom}, name: member, namespace: orrery-connector-rust}
+      spec:
+        maxUnavailable: 1
+        selector: {matchLabels: {app.kubernetes.io/instance: connector-rust, app.kubernetes.io/name: custom, orrery.dev/group: member}}
+  - orrery:custom:CustomNetwork$kubernetes:networking.k8s.io/v1:NetworkPolicy::network-traffic:
+      metadata: {labels: {owner: network connector-rust custom}, namespace: orrery-connector-rust}
+      spec:
+        egress:
+          - {ports: [{port: 53, protocol: UDP}, {port: 53, protocol: TCP}]}
+          - ports: [{port: 6379, protocol: TCP}]
+            to: [{podSelector: {matchLabels: {app.kubernetes.io/instance: connector-rust, app.kubernetes.io/name: custom}}}]
+        ingress:
+          - from:
+              - {podSelector: {matchLabels: {app.kubernetes.io/instance: connector-rust, app.kubernetes.io/name: custom}}}
+              - {podSelector: {matchLabels: {app.kubernetes.io/instance: connector-rust, app.kubernetes.io/name: driver}}}
+              - {podSelector: {matchLabels: {app.kubernetes.io/instance: connector-rust, app.kubernetes.io/name: conductor}}}
+              - {ipBlock: {cidr: 198.19.128.0/17}}
+            ports: [{port: 6379, protocol: TCP}]
+        podSelector: {matchLabels: {app.kubernetes.io/instance: connector-rust, app.kubernetes.io/name: custom}}
+        policyTypes: [Ingress, Egress]
+  - {orrery:components:Simulation$orrery:workload:Conductor::conductor: {}}
+  - orrery:workload:Conductor$kubernetes:core/v1:Secret::conductor-key:
+      (secret): [stringData]
+      metadata: {labels: {owner: conductor connector-rust conductor}, name: conductor, namespace: orrery-connector-rust}
+      stringData: {run-key: 58758a8da094398ae07ffbc052156588108cce3d8d87ee4e5e5fd86d40c91ce6}
+  - orrery:workload:Conductor$kubernetes:core/v1:ServiceAccount::conductor-account:
+      automountServiceAccountToken: false
+      metadata: {labels: {owner: conductor connector-rust conductor}, name: conductor, namespace: orrery-connector-rust}
+  - orrery:workload:Conductor$kubernetes:rbac.authorization.k8s.io/v1:Role::conductor-role:
+      metadata: {labels: {owner: conductor connector-rust conductor}, name: conductor, namespace: orrery-connector-rust}
+      rules:
+        - {apiGroups: [""], resources: [pods], verbs: [get, list, watch, delete]}
+        - {apiGroups: [""], resources: [pods/exec], verbs: [create, get]}
+        - {apiGroups: [""], resources: [pods/resize], verbs: [patch]}
+        - {apiGroups: [""], resources: [configmaps], verbs: [get]}
+        - {apiGroups: [""], resources: [pods/log], verbs: [get]}
+  - orrery:workload:Conductor$kubernetes:rbac.authorization.k8s.io/v1:RoleBinding::conductor-binding:
+      metadata: {labels: {owner: conductor connector-rust conductor}, name: conductor, namespace: orrery-connector-rust}
+      roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: conductor}
+      subjects: [{kind: ServiceAccount, name: conductor, namespace: orrery-connector-rust}]
+  - orrery:workload:Conductor$kubernetes:core/v1:PersistentVolumeClaim::conductor-results:
+      metadata: {labels: {owner: conductor connector-rust conductor}, name: conductor-results, namespace: orrery-connector-rust}
+      spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}, storageClassName: standard}
+  - orrery:workload:Conductor$kubernetes:core/v1:Service::conductor-service:
+      metadata:
+        annotations: {pulumi.com/skipAwait: "true"}
+        labels: {owner: conductor connector-rust conductor}
+        name: conductor
+        namespace: orrery-connector-rust
+      spec:
+        ports: [{name: http, port: 8070, targetPort: http}]
+        selector: {app.kubernetes.io/instance: connector-rust, app.kubernetes.io/name: conductor}
+  - orrery:workload:Conductor$kubernetes:networking.k8s.io/v1:NetworkPolicy::conductor-traffic:
+      metadata: {labels: {owner: conductor connector-rust conductor}, namespace: orrery-connector-rust}
+      spec:
+        egress:
+          - {ports: [{port: 53, protocol: UDP}, {port: 53, protocol: TCP}]}
+          - {ports: [{port: 443, protocol: TCP}, {port: 6443, protocol: TCP}], to: [{ipBlock: {cidr: 198.19.128.0/17}}]}
+          - {ports: [{port: 443, protocol: TCP}], to: [{ipBlock: {cidr: 198.19.0.0/17}}]}
+        ingress:
+          - from:
+              - {podSelector: {matchLabels: {app.kubernetes.io/instance: connector-rust, app.kubernetes.io/name: driver}}}
+              - {ipBlock: {cidr: 198.19.128.0/17}}
+            ports: [{port: 8070, protocol: TCP}]
+        podSelector: {matchLabels: {app.kubernetes.io/instance: connector-rust, app.kubernetes.io/name: conductor}}
+        policyTypes: [Ingress, Egress]
+  - orrery:workload:Conductor$kubernetes:networking.k8s.io/v1:NetworkPolicy::conductor-to-network:
+      metadata: {labels: {owner: conductor connector-rust conductor}, namespace: orrery-connector-rust}
+      spec:
+        egress:
+          - ports: [{port: 6379, protocol: TCP}]
+            to: [{podSelector: {matchLabels: {app.kubernetes.io/instance: connector-rust, app.kubernetes.io/name: custom}}}]
+        ingress: []
+        podSelector: {matchLabels: {app.kubernetes.io/instance: connector-rust, app.kubernetes.io/name: conductor}}
+        policyTypes: [Ingress, Egress]
+  - orrery:workload:Conductor$kubernetes:apps/v1:Deployment::conductor-deployment:
+      metadata: {labels: {owner: conductor connector-rust conductor}, name: conductor, namespace: orrery-connector-rust}
+      spec:
+        replicas: 1
+        selector: {matchLabels: {app.kubernetes.io/instance: connector-rust, app.kubernetes.io/name: conductor}}
+        strategy: {type: Recreate}
+        template:
+          metadata:
+            annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict: "false", karpenter.sh/do-not-disrupt: "true"}
+            labels: {owner: conductor connector-rust conductor}
+          spec:
+            automountServiceAccountToken: true
+            containers:
+              - args: [workloads/conductor.ts]
+                env:
+                  - {name: ORRERY_DATA_DIR, value: /data}
+                  - {name: ORRERY_RUN_KEY_FILE, value: /run/orrery/conductor/run-key}
+                  - {name: ORRERY_NAMESPACE, value: orrery-connector-rust}
+                  - {name: ORRERY_HTTP_PORT, value: "8070"}
+                  - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+                  - {name: NODE_NAME, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
+                  - {name: ORRERY_CONNECTOR_PIPES, value: /run/orrery/connector}
+                image: orrery.dev/driver:0123456789ab
+                imagePullPolicy: IfNotPresent
+                livenessProbe: {failureThreshold: 30, httpGet: {path: /healthz, port: http}, initialDelaySeconds: 10, periodSeconds: 10, timeoutSeconds: 5}
+                name: conductor
+                ports: [{containerPort: 8070, name: http}]
+                readinessProbe: {httpGet: {path: /readyz, port: http}, periodSeconds: 1, timeoutSeconds: 2}
+                resources: {limits: {cpu: 1000m, memory: 192Mi}, requests: {cpu: 50m, memory: 192Mi}}
+                securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, readOnlyRootFilesystem: true}
+                volumeMounts:
+                  - {mountPath: /data, name: results}
+                  - {mountPath: /run/orrery/conductor, name: key, readOnly: true}
+                  - {mountPath: /tmp, name: tmp}
+                  - {mountPath: /run/orrery/connector, name: connector-pipes}
+            enableServiceLinks: false
+            initContainers:
+              - command: [/bin/busybox, cp, /bin/busybox, /run/orrery/connector/busybox]
+                image: orrery.dev/shell:0123456789ab
+                imagePullPolicy: IfNotPresent
+                name: orrery-connector-tools
+                resources: {limits: {cpu: "1", memory: 16Mi}, requests: {cpu: 10m, memory: 8Mi}}
+                securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, readOnlyRootFilesystem: true}
+                volumeMounts: [{mountPath: /run/orrery/connector, name: connector-pipes}]
+              - command:
+                  - /run/orrery/connector/busybox
+                  - sh
+                  - -c
+                  - |-
+                    pipes=$1 run=$2
+                    shift 2
+                    trap 'exit 0' TERM
+                    while "$run" rm -f "$pipes/session" "$pipes/in" "$pipes/out" "$pipes/log" &&
+                      "$run" mkfifo "$pipes/in" "$pipes/out" "$pipes/log" "$pipes/session"; do
+                      exec 3<"$pipes/session"
+                      "$run" setsid "$run" sh -c '"$@" <"$0/in" >"$0/out"; printf "\norrery: the connector exited with code %s\n" $? >&2' "$pipes" "$@" 2>"$pipes/log" 3<&- &
+                      read -r _ <&3
+                      exec 3<&-
+                      kill -9 -$! $! 2>/dev/null
+                      wait
+                    done &
+                    wait $!
+                  - connector
+                  - /run/orrery/connector
+                  - /run/orrery/connector/busybox
+                  - connector
+                env: []
+                image: orrery.dev/custom__connector-a92c595c:0123456789ab
+                imagePullPolicy: IfNotPresent
+                name: connector
+                resources: {limits: {cpu: 2000m, memory: 512Mi}, requests: {cpu: 100m, memory: 128Mi}}
+                restartPolicy: Always
+                securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, readOnlyRootFilesystem: true}
+                volumeMounts:
+                  - {mountPath: /run/orrery/connector, name: connector-pipes}
+                  - {mountPath: /tmp, name: connector-tmp}
+                  - {mountPath: /var/run/secrets/kubernetes.io/serviceaccount, name: connector-no-token, readOnly: true}
+            securityContext:
+              fsGroup: 65532
+              fsGroupChangePolicy: OnRootMismatch
+              runAsGroup: 65532
+              runAsNonRoot: true
+              runAsUser: 65532
+              seccompProfile: {type: RuntimeDefault}
+            serviceAccountName: conductor
+            terminationGracePeriodSeconds: 5
+            volumes:
+              - {name: results, persistentVolumeClaim: {claimName: conductor-results}}
+              - {name: key, secret: {defaultMode: 288, secretName: conductor}}
+              - {emptyDir: {}, name: tmp}
+              - {emptyDir: {}, name: connector-pipes}
+              - {emptyDir: {}, name: connector-tmp}
+              - {emptyDir: {}, name: connector-no-token}
+  - {orrery:components:Simulation$orrery:workload:WorkloadRun::run: {}}
+  - orrery:workload:WorkloadRun$kubernetes:core/v1:ConfigMap::run-spec:
+      data:
+        spec.json:
+          afterLoadMs: 411000
+          arrival: {kind: open, process: uniform, ratePerSecond: 50}
+          capture: {items: [], limitBytes: 8388608, timeoutMs: 5000}
+          conductorUrl: http://conductor.orrery-connector-rust.svc.cluster.local:8070
+          endpoints: [{group: member, ordinal: 0, pod: member-0, url: http://member-0.member.orrery-connector-rust.svc.cluster.local:6379}]
+          experiment: connector-rust
+          faults:
+            - {atMs: 3000, index: 0, kind: kill, target: {ordinals: [0]}}
+            - {atMs: 20000, forMs: 5000, index: 1, kind: pause, target: {ordinals: [0]}}
+          logs: {containerLimitBytes: 4194304, isBestEffort: true, limitBytes: 67108864}
+          operations: {get: 4, set: 1}
+          parameters:
+            connector: {protocol: 1}
+            distribution: uniform
+            keys: 100
+            operations: {get: {call: get, headers: {}, reads: body}, set: {call: set, headers: {}, writes: true}}
+            ports: {redis: 6379}
+            valueSize: 32
+          phases: {cooldownMs: 2000, measureMs: 35000, warmupMs: 3000}
+          pods: {namespace: orrery-connector-rust, selector: {app.kubernetes.io/instance: connector-rust, app.kubernetes.io/name: custom}}
+          recovery:
+            limitMs: 401000
+            normal: {blockGapMs: 0, boundsOneGap: true, catchUpMs: 0, lostTransactions: 0, operationGapMs: 0, restarts: 0, stuckMembers: 0}
+            outageMs: 30000
+            unreadyMs: 60000
+            waived: []
+          run: sample
+          schema: orrery/run/v1
+          seed: 1
+          system: custom
+          timeoutMs: 5000
+          workers: 1
+      immutable: true
+      metadata: {labels: {orrery.dev/run-id: sample, owner: workload connector-rust driver}, name: run-sample, namespace: orrery-connector-rust}
+  - orrery:workload:WorkloadRun$kubernetes:core/v1:Secret::run-token:
+      (secret): [stringData]
+      immutable: true
+      metadata:
+        labels: {orrery.dev/run-id: sample, owner: workload connector-rust driver}
+        name: run-sample-token
+        namespace: orrery-connector-rust
+      stringData: {token: d9f6972b26e8f03521e0d22f9d0e94cef5d9ae490579ed134bad9a351368af85}
+  - orrery:workload:WorkloadRun$kubernetes:networking.k8s.io/v1:NetworkPolicy::run-traffic:
+      metadata: {labels: {orrery.dev/run-id: sample, owner: workload connector-rust driver}, namespace: orrery-connector-rust}
+      spec:
+        egress:
+          - {ports: [{port: 53, protocol: UDP}, {port: 53, protocol: TCP}]}
+          - ports: [{port: 6379, protocol: TCP}]
+            to: [{podSelector: {matchLabels: {app.kubernetes.io/instance: connector-rust, app.kubernetes.io/name: custom}}}]
+          - ports: [{port: 8070, protocol: TCP}]
+            to: [{podSelector: {matchLabels: {app.kubernetes.io/instance: connector-rust, app.kubernetes.io/name: conductor}}}]
+        ingress: []
+        podSelector: {matchLabels: {app.kubernetes.io/instance: connector-rust, app.kubernetes.io/name: driver}}
+        policyTypes: [Ingress, Egress]
+  - orrery:workload:WorkloadRun$kubernetes:batch/v1:Job::run-driver:
+      metadata: {labels: {orrery.dev/run-id: sample, owner: workload connector-rust driver}, name: run-sample, namespace: orrery-connector-rust}
+      spec:
+        activeDeadlineSeconds: 736
+        backoffLimit: 0
+        completionMode: Indexed
+        completions: 1
+        parallelism: 1
+        template:
+          metadata:
+            annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict: "false", karpenter.sh/do-not-disrupt: "true"}
+            labels: {orrery.dev/run-id: sample, owner: workload connector-rust driver}
+          spec:
+            automountServiceAccountToken: false
+            containers:
+              - args: [workloads/driver.ts]
+                env:
+                  - {name: ORRERY_RUN_SPEC, value: /etc/orrery/spec.json}
+                  - {name: ORRERY_RUN_TOKEN_FILE, value: /run/orrery/token/token}
+                  - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+                  - {name: NODE_NAME, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
+                  - {name: ORRERY_CONNECTOR_PIPES, value: /run/orrery/connector}
+                image: orrery.dev/driver:0123456789ab
+                imagePullPolicy: IfNotPresent
+                name: driver
+                resources: {limits: {cpu: 2000m, memory: 512Mi}, requests: {cpu: 200m, memory: 512Mi}}
+                securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, readOnlyRootFilesystem: true}
+                volumeMounts:
+                  - {mountPath: /etc/orrery, name: spec, readOnly: true}
+                  - {mountPath: /run/orrery/token, name: token, readOnly: true}
+                  - {mountPath: /tmp, name: tmp}
+                  - {mountPath: /run/orrery/connector, name: connector-pipes}
+            enableServiceLinks: false
+            initContainers:
+              - command: [/bin/busybox, cp, /bin/busybox, /run/orrery/connector/busybox]
+                image: orrery.dev/shell:0123456789ab
+                imagePullPolicy: IfNotPresent
+                name: orrery-connector-tools
+                resources: {limits: {cpu: "1", memory: 16Mi}, requests: {cpu: 10m, memory: 8Mi}}
+                securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, readOnlyRootFilesystem: true}
+                volumeMounts: [{mountPath: /run/orrery/connector, name: connector-pipes}]
+              - command:
+                  - /run/orrery/connector/busybox
+                  - sh
+                  - -c
+                  - |-
+                    pipes=$1 run=$2
+                    shift 2
+                    trap 'exit 0' TERM
+                    while "$run" rm -f "$pipes/session" "$pipes/in" "$pipes/out" "$pipes/log" &&
+                      "$run" mkfifo "$pipes/in" "$pipes/out" "$pipes/log" "$pipes/session"; do
+                      exec 3<"$pipes/session"
+                      "$run" setsid "$run" sh -c '"$@" <"$0/in" >"$0/out"; printf "\norrery: the connector exited with code %s\n" $? >&2' "$pipes" "$@" 2>"$pipes/log" 3<&- &
+                      read -r _ <&3
+                      exec 3<&-
+                      kill -9 -$! $! 2>/dev/null
+                      wait
+                    done &
+                    wait $!
+                  - connector
+                  - /run/orrery/connector
+                  - /run/orrery/connector/busybox
+                  - connector
+                env: []
+                image: orrery.dev/custom__connector-a92c595c:0123456789ab
+                imagePullPolicy: IfNotPresent
+                name: connector
+                resources: {limits: {cpu: 2000m, memory: 512Mi}, requests: {cpu: 100m, memory: 128Mi}}
+                restartPolicy: Always
+                securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, readOnlyRootFilesystem: true}
+                volumeMounts:
+                  - {mountPath: /run/orrery/connector, name: connector-pipes}
+                  - {mountPath: /tmp, name: connector-tmp}
+                  - {mountPath: /var/run/secrets/kubernetes.io/serviceaccount, name: connector-no-token, readOnly: true}
+            restartPolicy: Never
+            securityContext:
+              fsGroup: 65532
+              fsGroupChangePolicy: OnRootMismatch
+              runAsGroup: 65532
+              runAsNonRoot: true
+              runAsUser: 65532
+              seccompProfile: {type: RuntimeDefault}
+            terminationGracePeriodSeconds: 30
+            volumes:
+              - {configMap: {name: run-sample}, name: spec}
+              - {name: token, secret: {defaultMode: 288, secretName: run-sample-token}}
+              - {emptyDir: {}, name: tmp}
+              - {emptyDir: {}, name: connector-pipes}
+              - {emptyDir: {}, name: connector-tmp}
+              - {emptyDir: {}, name: connector-no-token}
