@@ -5,6 +5,7 @@ import { withStackLocks } from "../../engine/network/locks.ts";
 import type { SetUpOptions } from "../../engine/run/set-up.ts";
 import { fileInputError, messageOf, RunFailure } from "../../schema/errors.ts";
 import type { Experiment } from "../../schema/experiment.ts";
+import type { RunSpec } from "../../schema/run/spec.ts";
 import { systemOf } from "../../schema/systems/index.ts";
 import { loadConformance } from "../../workloads/core/conformance.ts";
 import { readExperiment } from "../read-experiment.ts";
@@ -71,8 +72,8 @@ async function checkUrl(system: string, url: string, options: SetUpOptions, sess
   const emptyFolder = await mkdtemp(join(tmpdir(), "orrery-conformance-"));
   process.chdir(emptyFolder);
   try {
-    if (experiment !== undefined) await requireLocalConnector(experiment, system);
-    return await checkServer(url, (rule) => session.console.live(rule), parameters);
+    const local = experiment && parameters && (await localParameters(experiment, parameters, system, session));
+    return await checkServer(url, (rule) => session.console.live(rule), local);
   } finally {
     process.chdir(workingFolder);
     await rm(emptyFolder, { recursive: true, force: true });
@@ -81,13 +82,30 @@ async function checkUrl(system: string, url: string, options: SetUpOptions, sess
   }
 }
 
-/** @throws InputError if the experiment has a connector that cannot run on this machine, which is not the server's fault */
-async function requireLocalConnector({ network }: Experiment, file: string): Promise<void> {
-  if (network.system !== "custom" || network.connector === undefined) return;
+/**
+ * Returns the parameters without the requests of a connector program, which runs only in its own image.
+ *
+ * @throws InputError if no request remains or a module cannot run on this machine, which is not the server's fault
+ */
+async function localParameters(
+  { network }: Experiment,
+  parameters: RunSpec["parameters"],
+  file: string,
+  { console }: CommandSession,
+): Promise<RunSpec["parameters"]> {
+  if (network.system !== "custom" || network.connector === undefined) return parameters;
   const fix = `To test it in a pod, with the files of \`setup\`, omit the URL: orrery conformance ${file}`;
-  if (typeof network.connector !== "string") throw fileInputError("url", "the connector runs in its own image.", fix);
+  if (typeof network.connector !== "string") {
+    const { withoutCalls } = await import("../../workloads/custom/without-calls.ts");
+    const http = withoutCalls(parameters);
+    if (http === undefined) throw fileInputError("url", "the connector runs in its own image.", fix);
+    if (http.omitted.length > 0)
+      console.warn(`not checked, because the connector runs in its own image: ${http.omitted.join(", ")}. ${fix}`);
+    return http.parameters;
+  }
   const { loadUserConnector } = await import("../../workloads/custom/connector-module.ts");
   await loadUserConnector(network.connector).catch((error: unknown) => {
     throw fileInputError(file, messageOf(error), fix);
   });
+  return parameters;
 }
