@@ -6,7 +6,8 @@ import { parseReference } from "../images/reference.ts";
 import { type ImageSourceOptions, imageOverrideOf, imageSource } from "../images/source.ts";
 import { type ImageName, isImageName } from "../images/table.ts";
 import { EnvironmentError } from "../schema/errors.ts";
-import { assemblyOf } from "../schema/images/assembled-image.ts";
+import { assemblyOf, isAssembledImage } from "../schema/images/assembled-image.ts";
+import { isFolderImage } from "../schema/images/folder-image.ts";
 import { hostArchitecture } from "../toolchain/architecture.ts";
 import { dockerEngine } from "../toolchain/docker-engine.ts";
 import { OrreryHome } from "../toolchain/home.ts";
@@ -26,12 +27,15 @@ export interface FoundImages {
 
 /**
  * Resolves image names to the references that a target's cluster should run. Builds nothing and contacts no registry.
+ *
+ * @param file The file of the experiment, for the command that the error suggests
  */
 export async function findImages(
   { takesImages }: Pick<TargetModule, "takesImages">,
   settings: TargetSettings,
   names: readonly string[],
   home: OrreryHome = OrreryHome.fromEnvironment(),
+  file?: string,
 ): Promise<FoundImages> {
   const built = takesImages ? await previouslyBuiltImages(home, names) : undefined;
   const unnamed = built?.filter((name) => imageOverrideOf(settings.images, name) === undefined);
@@ -43,7 +47,7 @@ export async function findImages(
   const missing = names.filter((name) => find(name) === undefined);
   return {
     images: (name) => find(name) ?? `orrery.dev/${name}:missing`,
-    ...(missing.length === 0 ? {} : { missing: missingImagesError(missing, takesImages) }),
+    ...(missing.length === 0 ? {} : { missing: missingImagesError(missing, takesImages, file) }),
   };
 }
 
@@ -196,7 +200,12 @@ async function dockerProblem(
   return await pullCompilers(home, names, preparing);
 }
 
-function missingImagesError(names: readonly string[], takesImages: boolean): EnvironmentError {
+/** @param file The experiment's file. The name of an image that an experiment describes is not enough to build it. */
+function missingImagesError(
+  names: readonly string[],
+  takesImages: boolean,
+  file = "<experiment file>",
+): EnvironmentError {
   const others = names.filter((name) => !isImageName(name));
   if (others.length > 0) {
     return new EnvironmentError(
@@ -205,9 +214,10 @@ function missingImagesError(names: readonly string[], takesImages: boolean): Env
     );
   }
   if (!takesImages) return imagesNotLoadableError(names);
+  const sources = new Set(names.map((name) => (isFolderImage(name) || isAssembledImage(name) ? file : name)));
   return new EnvironmentError(
     `Images that were never built on this machine: ${names.join(", ")}.`,
-    `\`npx orrery up\` builds them, and so does \`npx orrery images build ${names.join(" ")}\`.`,
+    `The first \`up\` or \`run\` builds them, and so does \`npx orrery images build ${[...sources].join(" ")}\`.`,
   );
 }
 

@@ -39,10 +39,13 @@ export const command = targetCommand()
       loaded === undefined
         ? await chooseTarget(options, false)
         : await chooseTarget(await withStoredOptions(loaded.experiment.name, options));
+    // `orrery images build` reads one file, without overrides.
+    const file =
+      files.length === 1 && options.set === undefined ? files.find((one) => /\.ya?ml$/.test(one)) : undefined;
     const checks = [
       ...(await chosen.module.preflight(chosen.settings)),
       ...(chosen.name === "local" ? [await dockerfileCheck(OrreryHome.fromEnvironment())] : []),
-      ...(await clusterChecks(chosen, loaded?.experiment, session)),
+      ...(await clusterChecks(chosen, loaded?.experiment, file, session)),
     ];
     const width = Math.max(...checks.map((check) => check.name.length));
     const lines = checks.map((check) => {
@@ -62,6 +65,7 @@ export const command = targetCommand()
 async function clusterChecks(
   chosen: ChosenTarget,
   experiment: Experiment | undefined,
+  file: string | undefined,
   { console }: CommandSession,
 ): Promise<Check[]> {
   const { module, settings } = chosen;
@@ -74,7 +78,7 @@ async function clusterChecks(
         experiment === undefined
           ? []
           : [
-              ...(await preflightChecks(chosen, connection, await planFor(chosen, { experiment }))),
+              ...(await preflightChecks(chosen, connection, await planFor(chosen, { experiment }), file)),
               ...(await checkRequests(kubeConfigOf(connection), experiment)),
             ];
       const possible = [

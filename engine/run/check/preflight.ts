@@ -25,16 +25,22 @@ import { resourceRequirementsOf } from "../../../targets/preflight/resource-requ
 import { powerFaultCheck } from "../../../targets/preflight/volume-file-systems.ts";
 import { targetTraits } from "../../../targets/registry.ts";
 import type { Check } from "../../../toolchain/doctor.ts";
+import { OrreryHome } from "../../../toolchain/home.ts";
 import { type ChosenTarget, defaultTarget } from "../prepare/target.ts";
 import type { ProposalOnCluster } from "./proposal.ts";
 
-/** Runs all preflight checks for an experiment, for `orrery doctor`. */
+/**
+ * Runs all preflight checks for an experiment, for `orrery doctor`.
+ *
+ * @param file The file that describes the experiment's images, for the commands that the checks suggest
+ */
 export async function preflightChecks(
   chosen: ChosenTarget,
   connection: TargetConnection,
   plan: DeploymentPlan,
+  file?: string,
 ): Promise<Check[]> {
-  const rendered = await renderPlan({ chosen, connection, hasDrivers: true }, plan);
+  const rendered = await renderPlan({ chosen, connection, hasDrivers: true }, plan, file);
   return [...(await capabilityChecks(rendered)), ...(await conflictChecks(rendered))];
 }
 
@@ -43,8 +49,9 @@ export type RenderedPlan = Awaited<ReturnType<typeof renderPlan>>;
 export async function renderPlan(
   { chosen, connection, hasDrivers }: Pick<ProposalOnCluster, "chosen" | "connection" | "hasDrivers">,
   plan: DeploymentPlan,
+  file?: string,
 ) {
-  const found = await findImages(chosen.module, chosen.settings, plan.images);
+  const found = await findImages(chosen.module, chosen.settings, plan.images, OrreryHome.fromEnvironment(), file);
   const graph = await peakGraph(plan, found.images, hasDrivers);
   const namespace = namespaceOf(plan.experiment.name);
   return { ...found, chosen, plan, graph, namespace, config: kubeConfigOf(connection) };

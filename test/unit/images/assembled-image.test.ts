@@ -105,6 +105,15 @@ test("the Docker build compiles the Go program from source, even if the definiti
   expect(await readFile(join(context, "toolchain/link-alternatives.sh"), "utf8")).toContain("update-alternatives");
 });
 
+test("the command for missing images names the experiment's file instead of the images that it describes", async () => {
+  const home = new OrreryHome({ root: await temporaryFolder() });
+  const names = [assembledImage({ go }), assembledImage({ go, packages: ["jq"] }), "driver"];
+  const fixFor = async (file?: string) =>
+    (await findImages({ takesImages: true }, settings, names, home, file)).missing?.fix;
+  expect(await fixFor("chain.yaml")).toContain("`npx orrery images build chain.yaml driver`");
+  expect(await fixFor()).toContain("`npx orrery images build <experiment file> driver`");
+});
+
 test("pulls the published image if its registry is reachable, unless a substitute image has already been built locally", async () => {
   const registry = createServer((_, response) => response.writeHead(401).end());
   await once(registry.listen(0, "127.0.0.1"), "listening");
