@@ -44,11 +44,13 @@ export const connectorProgramSchema = z
         description: "Environment variables: strings, or keys of Secrets in the cluster.",
         examples: [{ PAYER_KEY: { secret: "default/payer", key: "key" } }],
       }),
-    cpu: cpuSchema({ min: "1m", max: "64" }).prefault("100m").meta({ description: "CPU request in each driver." }),
+    cpu: cpuSchema({ min: "1m", max: "64" })
+      .prefault("100m")
+      .meta({ description: "CPU request of each copy: one runs in each driver, and one in the conductor." }),
     cpuLimit: cpuSchema({ min: "20m", max: "128" }).prefault("2").meta({ description: "CPU limit." }),
     memory: sizeSchema({ min: "16Mi", max: "256Gi" }).prefault("512Mi").meta({ description: "Memory limit." }),
   })
-  .meta({ description: "A program in any language that runs beside each driver." });
+  .meta({ description: "A program in any language that runs beside each driver and the conductor." });
 
 export type ConnectorProgramSection = z.output<typeof connectorProgramSchema>;
 

@@ -1,12 +1,12 @@
 import { type Check, check } from "../../toolchain/doctor.ts";
-import type { FreeCapacity, ResourceAmounts } from "./free-capacity.ts";
-import { type PodRequests, type ResourceRequirements, sum } from "./resource-requirements.ts";
+import type { FreeCapacity } from "./free-capacity.ts";
+import { freeCapacityCheck, mebibytes } from "./free-capacity-check.ts";
+import { type ResourceRequirements, sum } from "./resource-requirements.ts";
 
 /**
  * The oldest supported Kubernetes minor version. Orrery's objects use native sidecars and StatefulSet volume retention.
  */
 const oldestMinor = 29;
-const cpuTolerance = 1e-9; // This absorbs floating-point error in sums of fractional cores.
 
 /**
  * Compares the total requests of a deployment with the cluster's free capacity. Pod placement and namespace quotas are
@@ -48,34 +48,6 @@ function permissionCheck({ refused }: FreeCapacity): Check {
     "permission to create namespaces and their resources",
     "Request these permissions, or use another user in the kubeconfig.",
   );
-}
-
-function freeCapacityCheck({ pods }: ResourceRequirements, capacity: FreeCapacity, targetArgs: string): Check {
-  const requested = { cpu: sum(pods.map(({ cpu }) => cpu)), memory: sum(pods.map(({ memory }) => memory)) };
-  const fits =
-    requested.cpu <= capacity.cpu + cpuTolerance && requested.memory <= capacity.memory && pods.length <= capacity.pods;
-  const closed = capacity.closedNodes.map((node) => `; ${node}`).join("");
-  const left = `${formatAmounts(capacity, Math.floor)}, ${capacity.pods} pods left on ${capacity.nodes} node(s)${closed}`;
-  const needed = `${pods.length} pods with ${formatAmounts(requested, Math.ceil)}${fits ? "" : describeLargestPod(pods, requested.memory > capacity.memory ? "memory" : "cpu")}`;
-  const held = capacity.holders.map((one) => `${one.experiment} holds ${formatAmounts(one, Math.ceil)}`);
-  const destroy = capacity.holders
-    .map(({ experiment }) => `\`npx orrery destroy ${experiment}${targetArgs}\``)
-    .join(" or ");
-  const fix =
-    "Request fewer resources (replicas, workers, cpu, memory in the experiment), or use a larger cluster. If it adds nodes on demand, pass --target-option autoscaling=true with --context.";
-  return check(
-    "room",
-    fits,
-    [left, ...(fits ? [] : held)].join("; "),
-    needed,
-    held.length === 0 ? fix : `${destroy} frees capacity and deletes that experiment's data. ${fix}`,
-  );
-}
-
-/** Describes the workload whose pods request the most of the scarce resource. */
-function describeLargestPod(pods: readonly PodRequests[], scarce: keyof ResourceAmounts): string {
-  const [largest] = [...pods].sort((one, other) => other[scarce] - one[scarce]);
-  return largest === undefined ? "" : `, up to ${formatAmounts(largest, Math.ceil)} for a pod of ${largest.workload}`;
 }
 
 function storageCheck({ volumes, storageClasses }: ResourceRequirements, capacity: FreeCapacity): Check {
@@ -128,14 +100,3 @@ function imageCheck({ images }: ResourceRequirements, capacity: FreeCapacity): C
       : "No action is needed if the nodes can reach the registry; `orrery up` loads locally built images.";
   return { name: "images", status, found, needed: `${images.length} images`, fix };
 }
-
-/**
- * A rounding function. Free capacity is rounded down and requests are rounded up, so that a failed check never reads
- * "1.10 left, 1.10 needed".
- */
-type Rounding = (value: number) => number;
-
-const formatAmounts = ({ cpu, memory }: ResourceAmounts, round: Rounding): string =>
-  `${(round(Math.round(cpu * 1e6) / 1e4) / 100).toFixed(2)} CPU, ${mebibytes(memory, round)}`;
-
-const mebibytes = (bytes: number, round: Rounding): string => `${round(bytes / 2 ** 20)} MiB`;

@@ -12,6 +12,10 @@ export interface PodRequests {
   readonly workload: string;
   readonly cpu: number;
   readonly memory: number;
+  /** The pod's role in the experiment, such as `network`, `workload` or `conductor`. */
+  readonly component?: string | undefined;
+  /** The part of the requests that belongs to a container named `connector`. */
+  readonly connector?: { readonly cpu: number; readonly memory: number };
 }
 
 /** The pods, volumes and images that a rendered resource graph requires. */
@@ -27,6 +31,7 @@ export interface ResourceRequirements {
 }
 
 interface Container {
+  readonly name?: string;
   readonly image?: string;
   readonly restartPolicy?: string;
   readonly resources?: { readonly requests?: Readonly<Record<string, string>> };
@@ -47,7 +52,10 @@ interface Claim {
 interface WorkloadSpec extends Claim {
   readonly replicas?: number;
   readonly parallelism?: number;
-  readonly template?: { readonly spec?: PodSpec };
+  readonly template?: {
+    readonly metadata?: { readonly labels?: Readonly<Record<string, string>> };
+    readonly spec?: PodSpec;
+  };
   readonly volumeClaimTemplates?: readonly { readonly spec?: Claim }[];
 }
 
@@ -68,8 +76,10 @@ export function resourceRequirementsOf(graph: readonly GraphObject[]): ResourceR
       if (image !== undefined) images.add(image);
     }
     const { name = "" } = (inputs.metadata ?? {}) as { readonly name?: string };
+    const component = spec.template?.metadata?.labels?.["app.kubernetes.io/component"];
+    const connector = requestsOf({ containers: longRunningIn(template).filter((one) => one.name === "connector") });
     for (let copy = podCountOf(kind, spec); copy > 0; copy -= 1) {
-      pods.push({ workload: `${kind} ${name}`.trim(), ...requestsOf(template) });
+      pods.push({ workload: `${kind} ${name}`.trim(), ...requestsOf(template), component, connector });
       containers += longRunningIn(template).length;
       claims.push(...(spec.volumeClaimTemplates ?? []).map((claim) => claim.spec ?? {}));
     }

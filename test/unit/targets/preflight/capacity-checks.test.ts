@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { loadExperiment } from "../../../../schema/load.ts";
 import { sampleGraph } from "../../../../stacks/sample.ts";
 import { capacityChecks } from "../../../../targets/preflight/capacity-checks.ts";
 import type { FreeCapacity } from "../../../../targets/preflight/free-capacity.ts";
@@ -108,14 +109,31 @@ describe("the capacity checks", () => {
       { experiment: "ceramic", cpu: 1.1, memory: gibi },
       { experiment: "old", cpu: 0.05, memory: gibi / 4 },
     ];
-    expect(failedChecks({ cpu: 0.2, holders })).toMatchObject([
+    expect(failedChecks({ cpu: requestedCpu - 1, holders })).toMatchObject([
       {
         found: expect.stringMatching(/; ceramic holds 1\.10 CPU, 1024 MiB; old holds 0\.05 CPU, 256 MiB$/),
-        fix: expect.stringMatching(
-          /^`npx orrery destroy ceramic --target kind` or `npx orrery destroy old --target kind` frees capacity/,
+        fix: expect.stringContaining(
+          "the data of ceramic, free capacity with `npx orrery destroy ceramic --target kind`.",
         ),
       },
     ]);
+    const fixWith = (cpu: number) => failedChecks({ cpu, holders })[0]?.fix;
+    expect(fixWith(requestedCpu - 1.12)).toContain("destroy ceramic --target kind` and `npx orrery destroy old");
+    expect(fixWith(requestedCpu - 1.2)).not.toContain("destroy");
+  });
+
+  test("separate the requests of the network, the connector and Orrery, and advise only what can be enough", async () => {
+    const { experiment: custom } = await loadExperiment("examples/connector-go.yaml", { "network.cpu": "40m" });
+    const needs = resourceRequirementsOf(await sampleGraph(custom, { run: "sample" }));
+    const total = sum(needs.pods.map(({ cpu }) => cpu));
+    const checkWithout = (cpu: number) =>
+      capacityChecks(needs, { ...capacity, cpu: total - cpu }).find(({ name }) => name === "room");
+    expect(checkWithout(0.05)?.fix.replaceAll(/, \d+ MiB/g, "")).toContain(
+      "The network requests 0.13 CPU; the connector 0.20 CPU; Orrery's own pods (setup, conductor, fault agent, drivers) 0.36 CPU.",
+    );
+    expect(checkWithout(0.05)?.fix).toMatch(/\. Lower the members' `cpu` or their number, or network.connector.cpu/);
+    expect(checkWithout(0.2)?.fix).toMatch(/\. Lower the members' `cpu` or their number, and network.connector.cpu/);
+    expect(checkWithout(total - 0.01)?.fix).toMatch(/\. Smaller members are not enough/);
   });
 
   test("pass with exactly enough CPU, and do not round away a shortfall of one millicore", () => {
