@@ -124,3 +124,10 @@ function pointOf(parts: readonly Interval[], startMs: number): TimePoint {
     p99Ms: percentiles?.p99 ?? null,
   };
 }
+
+/** Returns the time for which the load continued in the recovery phase. */
+export const recoveryLoadMsOf = (workers: readonly Pick<WorkerData, "result">[]): number =>
+  Math.max(
+    0,
+    ...workers.map(({ result: { recovery } }) => (recovery?.hasLoad ? recovery.checkedAtMs - recovery.fromMs : 0)),
+  );

@@ -76,6 +76,7 @@ export function keyFigures(
 ): KeyFigure[] {
   const all = Object.entries(operations);
   const { success_ratio, failover } = metrics;
+  const hasMempool = all.some(([name]) => hasFinality({ metrics, operations }, name));
   const unproved = unprovedCheckers({ properties });
   const checkerFigures = (leads: boolean) =>
     allCheckers()
@@ -98,7 +99,8 @@ export function keyFigures(
     // The metric is 0 if no write was disturbed, which is not a measured time.
     failover !== undefined &&
       failover > 0 && {
-        name: `longest ${disruptionTerm(faults)}`,
+        // A mempool acknowledges transactions throughout a halt, so a chain's figure names what it covers.
+        name: `longest ${disruptionTerm(faults)}${hasMempool ? " of acknowledgements" : ""}`,
         value: failover,
         format: formatMs,
       },

@@ -10,7 +10,6 @@ import { baselineScenario } from "../../schema/study/standard-scenarios.ts";
 import { mainReason } from "../report/advice.ts";
 import { conclusion } from "../report/conclusion.ts";
 import { otherDamageText } from "../report/damage-text.ts";
-import type { WorkerData } from "../results/read-run.ts";
 import { runsLeft } from "./next-run.ts";
 
 /** The parts of a study that decide its next run. */
@@ -102,13 +101,6 @@ function rowConclusion(summary: Summary): string {
 /** A shorter load after the fault cannot show that the network works again. */
 const leastLoadAfterFaultMs = 5_000;
 const shortLoadCheck = "load-after-fault";
-
-/** Returns the time for which the load continued in the recovery phase. */
-export const recoveryLoadMsOf = (workers: readonly Pick<WorkerData, "result">[]): number =>
-  Math.max(
-    0,
-    ...workers.map(({ result: { recovery } }) => (recovery?.hasLoad ? recovery.checkedAtMs - recovery.fromMs : 0)),
-  );
 
 /** Returns true if a run passed, even if its load ended too soon after the members were back for the card to accept it. */
 export const leavesHealthyNetwork = ({ verdict, against, seen }: StudyRun): boolean =>

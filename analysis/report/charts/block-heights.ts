@@ -1,4 +1,5 @@
 import { podsWithChain } from "../../../schema/network/groups.ts";
+import type { HaltPeriod } from "../../../schema/results/summary-damage.ts";
 import type { RunSpec } from "../../../schema/run/spec.ts";
 import { median } from "../../metrics/numbers.ts";
 import { type Chart, type Series, timeAxis } from "./line-chart.ts";
@@ -21,12 +22,15 @@ export interface HeightSample {
  */
 const maxLines = 8;
 
-/** Returns the chart of the members' heights over time, with the faults marked. */
+const haltColor = "var(--failover)";
+
+/** Returns the chart of the members' heights over time, with the faults marked and the halts shaded. */
 export function heightsChart(
   samples: readonly HeightSample[],
   run: RunTimeline & { readonly spec: Pick<RunSpec, "endpoints"> },
   events: RunEvents,
   toMs: number,
+  halts: readonly HaltPeriod[] = [],
 ): Chart {
   const { phases } = run.spec;
   const endpoints = podsWithChain(run.spec.endpoints);
@@ -61,7 +65,15 @@ export function heightsChart(
     series.push({ name: "final", color: "var(--ink)", width: 1.5, dash: "dotted", points });
   }
   const lowest = Math.min(...series.flatMap(({ points }) => points.flatMap(([, height]) => height ?? [])));
-  const { keys = [], ...layer } = timeAnnotations(events, run, toMs);
+  // A disruption of acknowledgements says nothing about blocks, so this chart does not shade it.
+  const faults = events.faults.map((fault) => ({ ...fault, failover_ms: null }));
+  const { keys = [], bands = [], ...layer } = timeAnnotations({ ...events, faults }, run, toMs);
+  const haltBands = halts.map(({ from_ms, to_ms }) => ({
+    from: from_ms / 1000,
+    to: (to_ms ?? toMs) / 1000,
+    color: haltColor,
+  }));
+  const haltKeys = halts.length === 0 ? [] : [{ name: "halt", color: haltColor, shape: "band" } as const];
   return {
     id: "heights",
     title: "Block height of each member",
@@ -73,7 +85,11 @@ export function heightsChart(
     },
     series,
     ...layer,
+    bands: [...bands, ...haltBands],
     // Blocks are compared outside the measure phase as well.
-    keys: keys.map((key) => (key.color === "var(--unmeasured)" ? { ...key, name: "outside the measure phase" } : key)),
+    keys: [
+      ...keys.map((key) => (key.color === "var(--unmeasured)" ? { ...key, name: "outside the measure phase" } : key)),
+      ...haltKeys,
+    ],
   };
 }

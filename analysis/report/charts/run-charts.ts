@@ -3,9 +3,14 @@ import type { Summary } from "../../../schema/results/summary.ts";
 import type { BaselineOverlay } from "../../compare/baseline.ts";
 import type { CompleteRun } from "../../measured-run.ts";
 import { type CurvePoint, percentileCurve } from "../../metrics/histogram.ts";
-import { aggregateByStage, type OperationTotals, type TimePoint } from "../../metrics/merge-workers.ts";
+import {
+  aggregateByStage,
+  type OperationTotals,
+  recoveryLoadMsOf,
+  type TimePoint,
+} from "../../metrics/merge-workers.ts";
 import { disruptionTerm, hasNewLeader } from "../fault-text.ts";
-import { formatMs, formatRate, plural } from "../format.ts";
+import { formatMs, formatRate, formatTenths, plural } from "../format.ts";
 import { emptyHtml, type Html, html, htmlTable } from "../html/markup.ts";
 import { type Axis, type Band, type Chart, chartFigure, type Mark, type Series, timeAxis } from "./line-chart.ts";
 import type { Caption, LegendEntry } from "./svg.ts";
@@ -43,15 +48,22 @@ export function timeFigures(
   points: readonly TimePoint[],
   overlay: NamedOverlay | null = null,
 ): Html {
-  const charts = timeCharts(points, run, summary);
+  const continuedMs = recoveryLoadMsOf(run.workers);
+  const toMs = timelineEndMs(points);
+  // The rates lack the operations of the recovery phase, so they would seem to fall to 0 while the load continues.
+  const rates = continuedMs > 0 ? points.filter(({ startMs }) => startMs < run.spec.phases.measureMs) : points;
+  const charts = [throughputChart(rates, run, summary, toMs), latencyOverTime(points, run, summary, toMs)];
+  const note = `The load continued for ${formatTenths(continuedMs)} after the measure phase, while Orrery waited for the recovery. The charts and the table omit those operations.`;
   const behind = overlay === null ? [null, null] : overlaySeries(overlay, points);
   return html`${charts.map((chart, index) => chartFigure(withSeries(chart, behind[index] ?? null)))}
-${stagesTable(run)}
+${continuedMs > 0 ? html`<p class="note">${note}</p>` : emptyHtml}${stagesTable(run)}
 <details><summary>Data as a table</summary>
 ${htmlTable(
   "Rates and latency over time; the measure phase starts at 0 s, and latency covers the operations answered in each second",
   ["from:", "offered:", "achieved:", "failed:", "p50:", "p99:"],
-  points.map((point) => [`${point.startMs / 1000} s`, ...formatPointCells(point)]),
+  points
+    .filter((point) => rates.includes(point) || point.p50Ms !== null)
+    .map((point) => [`${point.startMs / 1000} s`, ...formatPointCells(point)]),
 )}</details>
 `;
 }

@@ -49,7 +49,8 @@ function render(content: HtmlContent): string {
     return content.text;
   }
   if (typeof content === "object" && "state" in content) {
-    return html`<span class="state ${content.state}">${statusSymbols[content.state]} ${content.text}</span>`.text;
+    return html`<span class="state ${content.state}">${statusSymbols[content.state]} ${withCode(content.text)}</span>`
+      .text;
   }
   return Array.isArray(content) ? content.map(render).join("") : escapeHtml(String(content));
 }
@@ -60,6 +61,10 @@ export function html(parts: TemplateStringsArray, ...values: readonly HtmlConten
     parts.map((part, index) => part + (index < values.length ? render(values[index] ?? "") : "")).join(""),
   );
 }
+
+/** Renders the parts of a text that are in backticks as code. */
+export const withCode = (text: string): Html =>
+  html`${text.split(/`([^`]+)`/).map((part, position) => (position % 2 === 0 ? part : html`<code>${part}</code>`))}`;
 
 /** Empty markup. */
 export const emptyHtml = new Html("");
@@ -74,7 +79,7 @@ export function htmlTable(caption: string, heads: readonly string[], rows: reado
   const titles = heads.map((head) => head.replace(/:$/, ""));
   const style = (column: number): Html => (heads[column]?.endsWith(":") ? html` class="figures"` : emptyHtml);
   const cell = (content: HtmlContent, column: number): Html => {
-    const shown = typeof content === "string" ? withNonBreakingUnits(content) : content;
+    const shown = typeof content === "string" ? withCode(withNonBreakingUnits(content)) : content;
     return column === 0
       ? html`<th scope="row"${style(column)}>${shown}</th>`
       : html`<td data-head="${titles[column] ?? ""}"${style(column)}>${shown}</td>`;

@@ -24,7 +24,7 @@ import { firstViolation } from "../requirements.ts";
 import { faultsTable, operationsTable, orderedCheckers, requirementsTable, type SummaryTable } from "../tables.ts";
 import { renderDocument, renderSection, type Section } from "./document.ts";
 import { linksSection } from "./links-section.ts";
-import { collapseIfLong, emptyHtml, type Html, html, htmlTable, type StatusBadge } from "./markup.ts";
+import { collapseIfLong, emptyHtml, type Html, html, htmlTable, type StatusBadge, withCode } from "./markup.ts";
 import { memberFigures, pairwiseMetricTables, podTables } from "./members-section.ts";
 import { type Picture, pictureSection } from "./pictures.ts";
 import { applicationMetricsSection } from "./system-metrics-section.ts";
@@ -103,7 +103,7 @@ function verdictHeader(summary: Summary, excerpt: Excerpt | null): Html {
   return html`<header class="verdict ${verdict}">
 <p class="origin">${runOriginText(summary)}</p>
 <h1><span class="sign" aria-hidden="true"><span>${sign}</span></span> ${word}</h1>
-<p class="lead">${upperFirst(conclusion(summary))}</p>
+<p class="lead">${withCode(upperFirst(conclusion(summary)))}</p>
 ${damageList(summary)}${excerpt === null ? emptyHtml : timelineLink(excerpt)}<div id="objectives">${tableIfNotEmpty(requirementsTable(summary))}</div>
 ${reasonList(orderedReasons(summary))}
 ${notes.map((note) => (note === "" ? emptyHtml : html`<p class="advice">${withCode(note)}</p>`))}
@@ -111,15 +111,11 @@ ${notes.map((note) => (note === "" ? emptyHtml : html`<p class="advice">${withCo
 }
 
 function damageList(summary: Summary): Html {
-  const items = damageSentences(summary).map((sentence) => html`<li>${sentence}</li>\n`);
+  const items = damageSentences(summary).map((sentence) => html`<li>${withCode(sentence)}</li>\n`);
   return items.length === 0
     ? emptyHtml
     : html`<div class="damage"><strong>${damageTitle}</strong><ol>\n${items}</ol></div>\n`;
 }
-
-/** Renders the parts of a text that are in backticks as code. */
-const withCode = (text: string): Html =>
-  html`${text.split("`").map((part, position) => (position % 2 === 0 ? part : html`<code>${part}</code>`))}`;
 
 function figureRow(summary: Summary): Html {
   const figures = keyFigures(summary).map(
@@ -132,7 +128,7 @@ function reasonList(reasons: readonly Reason[]): Html {
   return reasons.length === 0
     ? emptyHtml
     : html`<ul class="reasons">
-${reasons.map(({ text, fix }) => html`<li>${text} <span class="fix">${fix}</span></li>\n`)}</ul>`;
+${reasons.map(({ text, fix }) => html`<li>${withCode(text)} <span class="fix">${withCode(fix)}</span></li>\n`)}</ul>`;
 }
 
 const tableIfNotEmpty = ({ caption, heads, rows }: SummaryTable): Html =>
@@ -274,7 +270,7 @@ const checkBadges: Readonly<Record<Summary["checks"][number]["outcome"], StatusB
 function validitySection(summary: Summary): Section {
   const answers = summary.checks.map(
     (check) => html`<li>${checkBadges[check.outcome]}
-<span class="question">${check.title}</span> <span class="measured">${check.text}</span></li>\n`,
+<span class="question">${check.title}</span> <span class="measured">${withCode(check.text)}</span></li>\n`,
   );
   const content = html`<ul class="checks">
 ${answers}</ul>

@@ -117,7 +117,7 @@ export function judge(analyzed: JudgeInput, settings: ChainRun["settings"]): Bui
     if (findings.notApplicable.includes(property)) continue;
     if (run.all.validatorProblem !== undefined) {
       const text = `the validators of a block could not be read, at ${run.all.validatorProblem}.`;
-      findings.unknown.push({ text, fix: fixes.section, property });
+      findings.unknown.push({ text, fix: fixes.validators, property });
     } else if (property === "equivocation") judgeEquivocation(run, signedBlocks, findings);
     else if (isSplit) findings.notChecked.participation = "the members ended on different branches";
     else judgeParticipation(run, findings);
@@ -152,7 +152,7 @@ export function judge(analyzed: JudgeInput, settings: ChainRun["settings"]): Bui
       chainSection(
         run,
         podsWithChain(spec.endpoints),
-        { violations, text, tables: findings.tables },
+        { violations, text, tables: findings.tables, halts: haltPeriodsOf(run, gaps) },
         signedBlocks,
         summary,
       ),

@@ -81,6 +81,8 @@ export const validatorName = ({ spec, all }: ChainRun, validator: string): strin
 /** Suggested fixes for a run that could not be evaluated. */
 export const fixes = {
   section: "Check the `chain` section against one node with `orrery conformance`.",
+  validators:
+    "Adapt the expression in network.chain.block to that block. A chain can list a missed vote differently, for example as null, which shows only under faults.",
   pruned: "Let members keep their recent blocks, and let faults end before the load does.",
   empty: "If heights without a block are normal, add `parent` or `absent` to network.chain.block.",
   reread: "Append fewer entries, so that each member can return all of them within 15 s, or read the members' logs.",

@@ -4,12 +4,18 @@ import { upperFirst } from "../../../analysis/report/format.ts";
 import { type Html, html, htmlTable } from "../../../analysis/report/html/markup.ts";
 import { isExempt } from "../../../schema/network/validators.ts";
 import type { Summary, TextTable } from "../../../schema/results/summary.ts";
+import type { HaltPeriod } from "../../../schema/results/summary-damage.ts";
 import type { RunSpec } from "../../../schema/run/spec.ts";
 import { HeightTimeline } from "../heights.ts";
 import type { ChainFindings, ChainRun } from "../judge/run.ts";
 import type { SignedBlock } from "../signed-blocks.ts";
 import { participationChart } from "./participation-chart.ts";
 import { switchTable, upgradeSeries } from "./upgrade-report.ts";
+
+interface SectionContent extends Pick<ChainFindings, "violations" | "tables"> {
+  readonly text: string;
+  readonly halts: readonly HaltPeriod[];
+}
 
 const chartPoints = 300;
 
@@ -22,7 +28,7 @@ const renderTable = ({ caption, heads, rows }: TextTable): Html => htmlTable(cap
 export function chainSection(
   run: ChainRun,
   endpoints: RunSpec["endpoints"],
-  { violations, text, tables }: Pick<ChainFindings, "violations" | "tables"> & { readonly text: string },
+  { violations, text, tables, halts }: SectionContent,
   signedBlocks: readonly SignedBlock[],
   summary: Summary,
 ): Html {
@@ -40,7 +46,7 @@ export function chainSection(
     return { atMs, heights, ...(isFinalityDelayed && final >= 0 && { final }) };
   });
   const proofs = violations.flatMap(({ proof }) => (proof === undefined ? [] : renderTable(proof)));
-  const chart = heightsChart(samples, { ...run, spec: { ...run.spec, endpoints } }, summary, toMs);
+  const chart = heightsChart(samples, { ...run, spec: { ...run.spec, endpoints } }, summary, toMs, halts);
   const forks = violations.flatMap(({ kind, atMs }) =>
     kind === "forked-chain" && atMs !== undefined ? { at: atMs / 1000, label: "fork", color: "var(--ink)" } : [],
   );

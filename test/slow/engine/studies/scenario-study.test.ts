@@ -1,12 +1,13 @@
 import { writeFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { describe, expect, test } from "vitest";
+import { recoveryLoadMsOf } from "../../../../analysis/metrics/merge-workers.ts";
 import { studyHeadline, studyOutcome, studyText } from "../../../../analysis/study/outcome.ts";
 import { renderStudy } from "../../../../analysis/study/page.ts";
 import { reportCardRows } from "../../../../analysis/study/report-card.ts";
 import { reportCardSuite } from "../../../../analysis/study/report-card-formats.ts";
 import { renderStudyMarkdown } from "../../../../analysis/study/reports.ts";
-import { recoveryLoadMsOf, scenarioResultOf } from "../../../../analysis/study/scenario-runs.ts";
+import { scenarioResultOf } from "../../../../analysis/study/scenario-runs.ts";
 import type { StudyStep } from "../../../../engine/studies/recorded-runs.ts";
 import { runScenarios } from "../../../../engine/studies/scenario-study.ts";
 import { isStudyComplete, newStudyRecord } from "../../../../engine/studies/study.ts";
