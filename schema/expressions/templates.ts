@@ -7,6 +7,7 @@ import { messageOf } from "../errors.ts";
 import { parseExactJson } from "../files/exact-numbers.ts";
 import { plainText } from "../files/plain-text.ts";
 import { withRe2Matches } from "./cel-matches.ts";
+import { nullAccessText } from "./null-access.ts";
 
 /** The variables available to an expression or template, by name. Numbers are integers. */
 export type Variables = Readonly<Record<string, unknown>>;
@@ -100,7 +101,14 @@ export class ExpressionLanguage {
     }
     if (![...types, "dyn"].includes(String(found).replace(/<.*/, "")))
       throw new Error(`it returns a ${found}, not a ${types[0]}`);
-    return (variables) => expression(variables);
+    return (variables) => {
+      try {
+        return expression(variables);
+      } catch (failure) {
+        const reason = nullAccessText(failure, expression.ast, (part) => this.#environment.evaluate(part, variables));
+        throw reason === undefined ? failure : new Error(reason);
+      }
+    };
   }
 
   #parse(text: string): ParseResult {

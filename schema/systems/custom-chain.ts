@@ -67,7 +67,7 @@ const blockRequest = z
       .optional()
       .meta({
         description: "Expression for the validators whose signatures the block contains, as a list of strings.",
-        examples: ["json.commit.map(vote, vote.validator)"],
+        examples: ["json.commit.filter(vote, vote != null).map(vote, vote.validator)"],
       }),
     validators: expressionField(responseLanguage, "list")
       .optional()

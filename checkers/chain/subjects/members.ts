@@ -49,6 +49,7 @@ export function memberSubjects(context: ChainContext): MemberSubject[] {
         property: "catch-up",
         name: kind === "head" ? endpoint.pod : `the ${terms.finalHeight} of ${endpoint.pod}`,
         absence: `${endpoint.pod} ${answers ? `stayed behind in ${kind === "head" ? terms.height : terms.finalHeight}` : "did not report its height"}`,
+        task: kind === "head" ? `to get each new ${terms.block} from the others` : "to follow that of the others",
         settings: { interruptions: "add an objective on `catch_up_time`", gap: "increase `recover` or `chain.settle`" },
         events: [...syncOfHistory(due[0], samples, kind), ...events, ...now],
         lags: events.flatMap(({ dueMs, doneMs }) => (doneMs === never ? [] : { atMs: doneMs, lagMs: doneMs - dueMs })),

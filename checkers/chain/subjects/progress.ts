@@ -20,7 +20,7 @@ export function progressSubjects(context: ChainContext): Subject[] {
   };
   const head = { ...common, name: `the ${terms.chain}`, takes: `${terms.blocks} take`, events: blockEvents(context) };
   if (!reportsFinality(context)) return [head];
-  return [head, { ...common, name: `the ${terms.finalHeight}`, ...finalitySeries(context) }];
+  return [head, { ...common, name: `the ${terms.finalHeight}`, task: "to advance", ...finalitySeries(context) }];
 }
 
 /** A chain may make blocks only on demand, so a block is due once a transaction has been sent after the previous one. */

@@ -39,6 +39,8 @@ export interface Subject {
   readonly goodEvents?: string;
   /** For a subject whose events follow each other without a pause: the words before their interval, such as `blocks take`. */
   readonly takes?: string;
+  /** Completes "takes 2 s" if the name does not say what takes that time, such as `to receive a block`. */
+  readonly task?: string;
   /** The errors at the end of the run. */
   readonly codes?: readonly string[];
   /** The setting that declares damage of a kind to be normal, worded to follow "if that is normal,". */

@@ -146,7 +146,7 @@ function memberStatesOf(status: RunStatus, spec: RunSpec) {
  */
 export function describeWait({ name, others, leftMs }: NonNullable<LiveView["waitsFor"]>): string {
   const time = leftMs > 0 ? `at most ${Math.ceil(leftMs / 1000)} s left` : "ending";
-  return `recovery phase · waiting for ${name}${others > 0 ? ` and ${others} more` : ""} · ${time}`;
+  return `recovery phase · waiting for ${name}${others > 0 ? ` and ${plural(others, "other part")} of the network` : ""} · ${time}`;
 }
 
 /** Formats the view as one line, for logs and for the status line of `orrery run`. */

@@ -69,10 +69,10 @@ function sinceText(
 const formatTime = (ms: number): string => (ms < 100 ? formatMs(Math.round(ms)) : formatMs(Math.round(ms / 10) * 10));
 
 function describe(change: Change, since: string): string {
-  const { name, takes = `${name} takes`, goodEvents = "were good", expectedShare } = change.subject;
+  const { name, takes = `${name} takes`, task, goodEvents = "were good", expectedShare } = change.subject;
   switch (change.kind) {
     case "pace":
-      return `${takes} ${formatTime(change.nowMs)} ${since} (${formatTime(change.beforeMs)} before)`;
+      return `${takes} ${formatTime(change.nowMs)}${task === undefined ? "" : ` ${task}`} ${since} (${formatTime(change.beforeMs)} before)`;
     case "lag":
       return `${name} lags by ${formatTime(change.nowMs)} ${since} (${formatTime(change.beforeMs)} before)`;
     case "halts": {

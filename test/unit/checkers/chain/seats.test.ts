@@ -143,3 +143,16 @@ test.each([
     expect(Math.round((metrics.quorum_gap ?? 0) / 1_000)).toBe(seconds);
   },
 );
+
+test("the advice for validators that cannot be read in one block points to that block, not to conformance", async () => {
+  const validatorsIn = (height: number) => {
+    if (height === 10) throw new Error("json.commit[3] is null");
+    return { signers: all };
+  };
+  const { verdict, unknown } = await judgeSimulated(plainChain({ validatorsIn }));
+  expect(verdict).toBe("invalid");
+  expect(unknown?.[0]).toMatchObject({
+    text: expect.stringContaining("height 10: json.commit[3] is null"),
+    fix: expect.stringMatching(/^Adapt the expression in network.chain.block to that block/),
+  });
+});

@@ -129,8 +129,8 @@ describe("the live view", () => {
       );
     };
     expect([lineAt(40_000, "kv-2", 50_000), lineAt(41_000, "the leader", 130_000)]).toEqual([
-      "recovery phase · waiting for kv-2 and 1 more · at most 95 s left",
-      "recovery phase · waiting for the leader and 1 more · at most 94 s left",
+      "recovery phase · waiting for kv-2 and 1 other part of the network · at most 95 s left",
+      "recovery phase · waiting for the leader and 1 other part of the network · at most 94 s left",
     ]);
   });
 

@@ -47,6 +47,13 @@ describe("a subject that has recovered", () => {
     });
   });
 
+  test("is stated with the task that takes longer, if its name does not say it", () => {
+    const { events = [] } = chainWith((atMs) => (atMs < 20_000 ? 500 : 2_500));
+    expect(judge({ name: "member-1", task: "to get each new block", events }).caveats).toEqual([
+      "member-1 takes 2.5 s to get each new block since the restart of member-0 (500 ms before)",
+    ]);
+  });
+
   test("is stated if it keeps halting", () => {
     expect(judge(halting(4_000, 28_000)).caveats).toEqual([
       "the chain stopped 3 times for up to 4 s since the restart of member-0 (no gap was longer than 500 ms at the start)",
