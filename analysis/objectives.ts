@@ -4,6 +4,7 @@ import type { Objective } from "../schema/objectives/objectives.ts";
 import { quantiles } from "../schema/objectives/sample-requirements.ts";
 import type { ObjectiveResult } from "../schema/results/summary.ts";
 import { systemOf } from "../schema/systems/index.ts";
+import { paceDoubtOf } from "./checks/pace.ts";
 import type { CompleteRun } from "./measured-run.ts";
 import { worstValue } from "./metrics/promql.ts";
 import { emptyMetricReason, type Metrics, missingRunMetricReason } from "./metrics/run-metrics.ts";
@@ -22,10 +23,12 @@ export function judgeObjectives(
   return objectives.map((objective) => {
     const { metric, kind, min, max } = objective;
     const value = objectiveValue(objective, metrics, run);
+    const doubt = run === null ? undefined : paceDoubtOf(objective, run)?.text;
     const reason =
-      value === null
+      doubt ??
+      (value === null
         ? missingValueReason(objective, run)
-        : (missReason(objective, value) ?? (run === null ? undefined : emptyMetricReason(metric, run)));
+        : (missReason(objective, value) ?? (run === null ? undefined : emptyMetricReason(metric, run))));
     return {
       metric,
       kind,

@@ -15,6 +15,7 @@ import { lacksEvidence, runCheckers, toCheckerResult, withViolations } from "./c
 import { clockDriftMs } from "./checks/clock.ts";
 import { connectorExceptionWarnings } from "./checks/connector-exceptions.ts";
 import { connectorFailures } from "./checks/connector-program.ts";
+import { paceDoubtOf } from "./checks/pace.ts";
 import { reportValidity, runValidityChecks } from "./checks/validity.ts";
 import { certainCrashesOf } from "./damage/certain-crashes.ts";
 import { readCrashes } from "./damage/crashes.ts";
@@ -28,6 +29,7 @@ import { linksSummary } from "./metrics/link-outcomes.ts";
 import { longestHalt } from "./metrics/longest-halt.ts";
 import { operationTotals } from "./metrics/merge-workers.ts";
 import { noiseFloors } from "./metrics/noise.ts";
+import { shownSlowdownOf } from "./metrics/pace.ts";
 import { minorityPartitionsOf } from "./metrics/partitioned-writes.ts";
 import { explainedPodChanges, imagesDuringRun, impliedRestartObjectives } from "./metrics/pod-changes.ts";
 import { rowsScheduledFrom } from "./metrics/rows.ts";
@@ -160,7 +162,10 @@ function summaryOf(data: RunData, whole: CompleteRun | null): z.input<typeof sum
     objectives: objectives.map((objective) => ({
       met: objective.met,
       lacksEvidence:
-        whole === null || lacksEvidence(whole, objective.metric) || (missesEvent && mayNeedFault(objective, whole)),
+        whole === null ||
+        lacksEvidence(whole, objective.metric) ||
+        paceDoubtOf(objective, whole) !== undefined ||
+        (missesEvent && mayNeedFault(objective, whole)),
     })),
   });
   const { reasons, warnings, checks } = reportValidity(data, outcomes, decision);
@@ -184,6 +189,7 @@ function summaryOf(data: RunData, whole: CompleteRun | null): z.input<typeof sum
     checks,
     ...(properties && { properties }),
     ...(whole && { blind_spots: whole.checked.flatMap(({ judgement }) => judgement.blindSpots ?? []) }),
+    ...(whole && { shown_slowdown: shownSlowdownOf(whole) }),
     ...substitutesOf(data),
     ...(caveats.length > 0 && { caveats }),
     ...(memoryTrend && { memory_trend: memoryTrend }),

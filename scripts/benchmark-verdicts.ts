@@ -14,6 +14,7 @@ import { hasWrongHeadline } from "../test/support/verdicts/headlines.ts";
 import { type Law, laws, propertyOf } from "../test/support/verdicts/laws.ts";
 import { readScenarios, repeatCommand, writeScenarios } from "../test/support/verdicts/scenario-files.ts";
 import { drawScenario } from "../test/support/verdicts/scenarios.ts";
+import { slowedSuffix, withSlowdown } from "../test/support/verdicts/slowdowns.ts";
 import { timelineOf } from "../test/support/verdicts/timeline.ts";
 import { classes, isOpinion, opinions, truthOf, truths } from "../test/support/verdicts/truth.ts";
 import { judgeCases } from "./benchmark-verdicts/judge-cases.ts";
@@ -127,8 +128,9 @@ async function measureErrorRates({ seed, count, classes: quotas, jobs, results }
 }
 
 async function repeat(source: string, results: string): Promise<void> {
-  const id = /^(\d+)-(\d+)$/.exec(source);
-  const scenarios = id === null ? await readScenarios(source) : [drawScenario(Number(id[1]), Number(id[2]))];
+  const id = new RegExp(`^(\\d+)-(\\d+)(${slowedSuffix})?$`).exec(source);
+  const drawn = id === null ? await readScenarios(source) : [drawScenario(Number(id[1]), Number(id[2]))];
+  const scenarios = id?.[3] === undefined ? drawn : drawn.map(withSlowdown);
   for (const scenario of scenarios) {
     const timeline = timelineOf(scenario);
     const truth = truthOf(timeline);

@@ -58,6 +58,26 @@ export interface EvidenceGap {
 /** Two members that are connected to each other, by ordinal. */
 export type Connection = readonly [one: number, other: number];
 
+/** What a run could have seen of a steady slowdown that lasts from an onset until its end. */
+export interface PaceEvidence {
+  /** What slows down, such as `blocks` or the name of an operation. */
+  readonly name: string;
+  /** True if each event starts only after the previous one, so that `usualMs` is the time between them. */
+  readonly isSerial: boolean;
+  /** The mean time of an event before the onset. */
+  readonly usualMs: number;
+  readonly onset: "last-fault" | "middle";
+  /** The undisturbed time before the onset, and the time from the onset until the end. */
+  readonly beforeMs: number;
+  readonly lastingMs: number;
+  /**
+   * Returns true if the run would have detected that each event takes `addedMs` longer.
+   *
+   * @param loadMs Asks instead about a run that has this much load on each side of the onset
+   */
+  detects(addedMs: number, loadMs?: number): boolean;
+}
+
 export interface BuiltInJudgement extends Judgement {
   /** Returns the connections at a time in Unix milliseconds, for the topology pictures, or undefined if they are unknown. */
   connectionsAt?(atMs: number): readonly Connection[] | undefined;
@@ -73,6 +93,8 @@ export interface BuiltInJudgement extends Judgement {
   readonly tolerated?: Readonly<Record<string, string>>;
   /** The lowest ratio of the work at the end of the run to the earlier work. It is 1 without a lasting change. */
   readonly paceRatio?: number;
+  /** The evidence on the subjects that set the pace of the network. Without it, a `paceRatio` of 1 means nothing. */
+  readonly paces?: readonly PaceEvidence[];
   /** The periods without progress, for the timeline. */
   readonly halts?: readonly HaltPeriod[];
   /** Explains why a metric has no value, or why its value proves nothing. */

@@ -8,6 +8,7 @@ import { isMeasured } from "../metrics/system-metrics.ts";
 import { plural } from "../report/format.ts";
 import type { ValidityCheck } from "./check.ts";
 import { reasons } from "./check-texts.ts";
+import { paceDoubtOf } from "./pace.ts";
 
 const fixes = reasons["nothing-judged"];
 
@@ -20,6 +21,13 @@ export const objectiveDataCheck: ValidityCheck<CompleteRun> = (run, found) => {
   for (const metric of metrics) {
     const why = missingDataReason(metric, run);
     if (why !== undefined) found.failure(`the objective on ${metric} judged nothing: ${why}.`, fixes.more);
+  }
+  for (const objective of run.objectives) {
+    const doubt = paceDoubtOf(objective, run);
+    if (doubt === undefined) continue;
+    const text = `the objective on pace_ratio lacks evidence: ${doubt.text}.`;
+    // As the missing evidence of a property, this finding does not hide another objective that was missed.
+    found.all.push({ severity: "failure", text, fix: doubt.fix, property: "recovery" });
   }
   return metrics.length === 0 ? null : `The run has data for ${plural(metrics.length, "metric")} with objectives.`;
 };

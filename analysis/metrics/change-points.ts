@@ -6,6 +6,10 @@ const leastValues = { before: 5, after: 3 };
 const fewValues = 10;
 /** Losses have stopped once the time without one exceeds the longest pause between two of them by this factor. */
 const stoppedFactor = 3;
+/** The 95th percentile of the standard normal distribution. */
+const quantile95 = 1.645;
+
+const cautiously = (deviation: number, count: number): number => deviation * (1 + fewValues / count);
 
 /** Returns a function that gives the sum of the first `count` values. */
 export function runningSums(values: readonly number[]): (count: number) => number {
@@ -20,7 +24,7 @@ function runningSpread(values: readonly number[]) {
   return (count: number) => {
     const mean = sumOf(count) / count;
     const deviation = Math.sqrt(Math.max(0, squaresOf(count) / count - mean ** 2));
-    return { mean, deviation, cautious: deviation * (1 + fewValues / count) };
+    return { mean, deviation, cautious: cautiously(deviation, count) };
   };
 }
 
@@ -41,28 +45,59 @@ export function isLasting(losses: readonly boolean[]): boolean {
   return places.length >= 2 && losses.length - 1 - (places.at(-1) ?? 0) <= stoppedFactor * longestPause;
 }
 
-interface RiseLimits {
-  /** The earliest index of a rise. */
-  readonly first: number;
+export interface RiseLimits {
   /** The mean must rise by this amount, by this share of its new value, and by this many standard errors. */
   readonly amount: number;
   readonly share: number;
   readonly standardErrors: number;
 }
 
-/** Returns the index from which the mean of a series is lastingly higher than before. */
-export function findRise(values: readonly number[], limits: RiseLimits): number | undefined {
+/** The numbers of values on each side of a split. */
+interface Sides {
+  readonly before: number;
+  readonly after: number;
+}
+
+const weightOf = ({ before, after }: Sides): number => Math.sqrt((before * after) / (before + after));
+
+/** Returns the smallest rise of the mean that counts as a change. */
+function leastRise(mean: number, deviation: number, sides: Sides, limits: RiseLimits): number {
+  const byChance = (limits.standardErrors * cautiously(deviation, sides.before)) / weightOf(sides);
+  return Math.max(byChance, limits.amount, (limits.share * mean) / (1 - limits.share));
+}
+
+/**
+ * Returns the index from which the mean of a series is lastingly higher than before.
+ *
+ * @param first The earliest index of a rise
+ */
+export function findRise(values: readonly number[], first: number, limits: RiseLimits): number | undefined {
   const { length } = values;
   const sumOf = runningSums(values);
   const riseAt = (index: number) => (sumOf(length) - sumOf(index)) / (length - index) - sumOf(index) / index;
-  const weightAt = (index: number) => Math.sqrt((index * (length - index)) / length);
-  const split = bestSplit(length, (index) => riseAt(index) * weightAt(index), limits.first);
+  const sidesAt = (index: number): Sides => ({ before: index, after: length - index });
+  const split = bestSplit(length, (index) => riseAt(index) * weightOf(sidesAt(index)), first);
   if (split === undefined) return undefined;
-  const { mean, deviation, cautious } = runningSpread(values)(split);
+  const { mean, deviation } = runningSpread(values)(split);
   const rise = riseAt(split);
-  const byChance = (limits.standardErrors * cautious) / weightAt(split);
-  if (rise < Math.max(byChance, limits.amount, limits.share * (mean + rise))) return undefined;
+  if (rise < leastRise(mean, deviation, sidesAt(split), limits)) return undefined;
   return isLasting(values.slice(split).map((value) => value > mean + rise / 2 + deviation)) ? split : undefined;
+}
+
+/**
+ * Returns a function that predicts whether {@link findRise} would find a true rise in at least 19 of 20 series.
+ *
+ * @param usual A sample of the values before the rise
+ */
+export function riseDetector(usual: readonly number[], limits: RiseLimits): (rise: number, sides: Sides) => boolean {
+  const { mean, deviation } = runningSpread(usual)(usual.length);
+  return (rise, sides) => {
+    if (sides.before < leastValues.before || sides.after < leastValues.after) return false;
+    // The spread of waiting times can grow with their mean, so chance changes the ratio of the two means by a factor.
+    const relativeError = deviation / Math.max(mean, limits.amount) / weightOf(sides);
+    const observed = (mean + rise) * Math.exp(-quantile95 * relativeError) - mean;
+    return observed >= leastRise(mean, deviation, sides, limits);
+  };
 }
 
 interface OutlierLimits {

@@ -1,11 +1,13 @@
 import { logMetric } from "../../schema/logs/log-format.ts";
 import { parseMetric } from "../../schema/objectives/metrics.ts";
+import { judgedOperations } from "../../schema/objectives/sample-requirements.ts";
 import { systemOf } from "../../schema/systems/index.ts";
 import type { CompleteRun, MeasuredRun } from "../measured-run.ts";
 import { forEachOperation, type LoggedOperation } from "../results/events.ts";
 import { percentilesMs } from "./histogram.ts";
 import { memoryGrowth } from "./leaks.ts";
 import type { OperationTotals } from "./merge-workers.ts";
+import { paceRatioOf } from "./pace.ts";
 import { unexpectedExits } from "./pod-changes.ts";
 import { expressionMetrics } from "./promql.ts";
 import { stageMetrics } from "./stages.ts";
@@ -22,6 +24,8 @@ export function splitUnboundedMetrics(found: Metrics): Pick<CompleteRun, "metric
     unbounded: entries.filter(([, value]) => value === Number.POSITIVE_INFINITY).map(([metric]) => metric),
   };
 }
+
+type CheckedRun = MeasuredRun & Pick<CompleteRun, "checked">;
 
 interface RunMetric {
   /** Returns the value, Infinity if it was too bad to be measured, or a text that explains why there is no value. */
@@ -66,7 +70,13 @@ const runMetrics: Readonly<Record<string, RunMetric>> = {
         ? "no operation was due while a fault or an action lasted"
         : undefined,
   },
-  halt: { value: ({ halt, totals }) => (totals.size === 0 ? "no operation was sent" : (halt?.forMs ?? 0)) },
+  halt: {
+    value: ({ halt, totals }) => (totals.size === 0 ? "no operation was sent" : (halt?.forMs ?? 0)),
+    whyEmpty: ({ spec, experiment, totals }) => {
+      const judged = judgedOperations("halt", systemOf(experiment.network), Object.keys(spec.operations));
+      return judged.some((name) => totals.get(name)?.offered) ? undefined : "no write was due in the measure phase";
+    },
+  },
   memory_growth: { value: memoryGrowth },
 };
 
@@ -75,17 +85,17 @@ const runMetricOf = (name: string): RunMetric | undefined =>
 
 /** Returns the reason why a run-level metric has no value, or undefined for other metrics. */
 export function missingRunMetricReason(name: string, run: CompleteRun): string | undefined {
-  const value = runMetricOf(name)?.value(run) ?? checkerExplanation(name, run);
+  const value = runMetricOf(name)?.value(run);
   if (value === Number.POSITIVE_INFINITY) return "writes were still failing or slow when the measure phase ended";
-  return typeof value === "string" ? value : undefined;
+  return typeof value === "string" ? value : emptyMetricReason(name, run);
 }
 
 /** Returns the reason why the value of a metric is not based on any data, if that is the case. */
-export const emptyMetricReason = (name: string, run: CompleteRun): string | undefined =>
+export const emptyMetricReason = (name: string, run: CheckedRun): string | undefined =>
   runMetricOf(name)?.whyEmpty?.(run) ?? checkerExplanation(name, run);
 
 /** Returns the explanation from a metric's checker of why the value is missing or not based on any data. */
-function checkerExplanation(name: string, { checked, experiment }: CompleteRun): string | undefined {
+function checkerExplanation(name: string, { checked, experiment }: CheckedRun): string | undefined {
   const owner = parseMetric(name, systemOf(experiment.network))?.checker?.name;
   return checked.find(({ checker }) => checker.name === owner)?.judgement.explain?.(name);
 }
@@ -122,9 +132,9 @@ export function computeMetrics(run: MeasuredRun, checked: CompleteRun["checked"]
     const value = measure(run);
     if (typeof value === "number") metrics[name] = value;
   }
-  const paceRatios = checked.flatMap(({ judgement }) => judgement.paceRatio ?? []);
-  if (paceRatios.length > 0) metrics.pace_ratio = Math.min(...paceRatios);
-  return {
+  const paceRatio = paceRatioOf({ checked });
+  if (paceRatio !== undefined) metrics.pace_ratio = paceRatio;
+  const found = {
     ...metrics,
     ...systemMetricValues(run),
     ...Object.assign({}, ...checked.map(({ judgement }) => judgement.metrics)),
@@ -132,6 +142,15 @@ export function computeMetrics(run: MeasuredRun, checked: CompleteRun["checked"]
     ...stageMetrics(run),
     ...Object.fromEntries(run.logged.flatMap(({ log, count, problem }) => (problem ? [] : [[logMetric(log), count]]))),
   };
+  return withoutDefaults({ ...run, checked }, found);
+}
+
+/** Removes each metric that has its best value, 0 or a ratio of 1, only because the run had nothing to measure. */
+function withoutDefaults(run: CheckedRun, metrics: Metrics): Metrics {
+  const system = systemOf(run.experiment.network);
+  const isDefault = (name: string, value: number): boolean =>
+    value === (parseMetric(name, system)?.kind === "ratio" ? 1 : 0) && emptyMetricReason(name, run) !== undefined;
+  return Object.fromEntries(Object.entries(metrics).filter(([name, value]) => !isDefault(name, value)));
 }
 
 function latencyMetrics(name: string, operation: OperationTotals): Record<string, number> {

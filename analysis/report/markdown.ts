@@ -9,6 +9,7 @@ import { plural, upperFirst } from "./format.ts";
 import { formatKeyFigure, keyFigures, runOriginText, substitutesText, verdictLabels } from "./headline.ts";
 import { captureLink, logsCommand } from "./next-steps.ts";
 import { firstViolation } from "./requirements.ts";
+import { slowdownText } from "./slowdown-text.ts";
 import {
   checkerText,
   faultsTable,
@@ -40,6 +41,7 @@ export function renderMarkdown(summary: Summary, excerpt: Excerpt | null = null)
     summaryTable(requirementsTable(summary)),
     proofTable(firstViolation(summary)?.violation.proof),
     reasonList(orderedReasons(summary)),
+    escapeMarkdown(slowdownText(summary)),
     withCode(failureAdvice(summary) || blindSpotsText(summary)),
     escapeMarkdown(substitutesText(summary)),
     ...(excerpt === null ? [] : [timelineSection(summary, excerpt), capturesSection(excerpt)]),

@@ -10,6 +10,7 @@ import { plural, upperFirst } from "./format.ts";
 import { substitutesText } from "./headline.ts";
 import { statusSymbols } from "./html/markup.ts";
 import { firstViolation, type Requirement, requirementsOf } from "./requirements.ts";
+import { slowdownText } from "./slowdown-text.ts";
 import {
   checkerText,
   faultsTable,
@@ -76,6 +77,7 @@ export function renderSummary(summary: Summary, options: TerminalRenderOptions):
     requirementRows(requirementsOf(summary), options),
     proof === undefined ? "" : proofTable(proof, maxEvidenceRows, paint),
     reasonList("Why the run is invalid", mainReason === undefined ? [] : [mainReason], paint, wrap),
+    wrap(slowdownText(summary), 0),
     wrap(blindSpotsText(summary), 0),
     wrap(substitutesText(summary), 0),
     lines(

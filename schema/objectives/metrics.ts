@@ -13,7 +13,7 @@ const runMetrics: Readonly<Record<string, MetricDefinition>> = {
   },
   pace_ratio: {
     kind: "ratio",
-    text: "pace at the end of the run / earlier pace, for whatever slowed down most; 1 without a lasting change",
+    text: "pace at the end of the run / earlier pace, for whatever slowed down most; 1 without a lasting change, and no value if none could have been detected",
   },
   restarts: { kind: "count", text: "number of times that a member's program exited unexpectedly" },
   failover: {

@@ -7,6 +7,7 @@ import { percentilesMs } from "./percentiles.ts";
 import { referenceSchema } from "./run-files.ts";
 import { damageSchema, haltSchema } from "./summary-damage.ts";
 import { faultSummarySchema, linksSummarySchema } from "./summary-faults.ts";
+import { shownSlowdownSchema } from "./summary-pace.ts";
 import {
   durabilitySummarySchema,
   historySummarySchema,
@@ -168,6 +169,8 @@ export const summarySchema = z.strictObject({
   properties: z.array(propertyResultSchema).optional(),
   /** The defects that the experiment cannot detect, each with the reason. Absent where `properties` is, and in older summaries. */
   blind_spots: z.array(z.string()).optional(),
+  /** The smallest slowdown that the run could have detected. Absent where `properties` is, and in older summaries. */
+  shown_slowdown: shownSlowdownSchema.optional(),
   /** The programs that ran in place of those of the real system. Absent if there were none, and in older summaries. */
   substitutes: z.array(substituteSchema).optional(),
   /** What got worse without failing the run, as clauses that complete "pass, but". Absent if nothing did. */

@@ -1,4 +1,3 @@
-import { binomialTails } from "../../analysis/metrics/link-aspects.ts";
 import { median } from "../../analysis/metrics/numbers.ts";
 import { formatCount } from "../../analysis/report/format.ts";
 import { markdownTable } from "../../analysis/report/markdown.ts";
@@ -24,29 +23,10 @@ import {
 } from "../../test/support/verdicts/headlines.ts";
 import { timelineOf } from "../../test/support/verdicts/timeline.ts";
 import { type CaseClass, classes, opinions, truths } from "../../test/support/verdicts/truth.ts";
-
-type Cases = readonly JudgedCase[];
-
-/** Returns the exact (Clopper-Pearson) 95 % confidence interval of a share. */
-export function confidenceBounds(count: number, total: number): { low: number; high: number } {
-  const upperBound = (hits: number): number => {
-    let share = 0;
-    for (let step = 0.5; step > 1e-7; step /= 2)
-      if (binomialTails(hits, total, share + step).atMost > 0.025) share += step;
-    return share;
-  };
-  return { low: 1 - upperBound(total - count), high: upperBound(count) };
-}
+import { type Cases, shareOf } from "./shares.ts";
+import { slowdownTables } from "./slowdown-tables.ts";
 
 const withVerdict = (wanted: Verdict) => (judged: JudgedCase) => judged.verdict === wanted;
-
-function shareOf(cases: Cases, counts: (judged: JudgedCase) => boolean): string {
-  if (cases.length === 0) return "–";
-  const count = cases.filter(counts).length;
-  const { low, high } = confidenceBounds(count, cases.length);
-  const percent = (share: number): string => (100 * share).toFixed(1);
-  return `${formatCount(count)}: ${percent(count / cases.length)} % (${percent(low)}–${percent(high)})`;
-}
 
 const medianWait = (cases: Cases): string =>
   cases.length === 0 ? "–" : `${(median(cases.map(({ waitedMs }) => waitedMs)) / 1000).toFixed(0)} s`;
@@ -148,6 +128,7 @@ export function renderTables(cases: Cases, drawn: readonly CaseClass[]): string 
     verdictTable("unsafe, by defect", effective, ({ scenario }) => [timelineOf(scenario).defect?.kind ?? ""]),
     headlineTable(cases),
     `Headlines that name one member although the whole network is damaged: ${shareOf(cases.filter(failsAsAWhole), namesOneMember)}`,
+    ...slowdownTables(cases),
     figureTable(cases),
     errorTable(cases),
   ].join("\n\n");

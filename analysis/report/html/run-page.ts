@@ -21,6 +21,7 @@ import { disruptionTerm, type FaultEvent, finalityLegend, memberEvents } from ".
 import { formatCount, formatMs, formatRatio, percentileHeads, plural, upperFirst } from "../format.ts";
 import { formatKeyFigure, keyFigures, runOriginText, substitutesText, verdictLabels } from "../headline.ts";
 import { firstViolation } from "../requirements.ts";
+import { slowdownText } from "../slowdown-text.ts";
 import { faultsTable, operationsTable, orderedCheckers, requirementsTable, type SummaryTable } from "../tables.ts";
 import { renderDocument, renderSection, type Section } from "./document.ts";
 import { linksSection } from "./links-section.ts";
@@ -99,7 +100,7 @@ function tracesSection(traces: OptionalResult<TracesFile>, run: CompleteRun): Se
 function verdictHeader(summary: Summary, excerpt: Excerpt | null): Html {
   const { verdict } = summary;
   const { sign, word } = verdictLabels[verdict];
-  const notes = [failureAdvice(summary) || blindSpotsText(summary), substitutesText(summary)];
+  const notes = [slowdownText(summary), failureAdvice(summary) || blindSpotsText(summary), substitutesText(summary)];
   return html`<header class="verdict ${verdict}">
 <p class="origin">${runOriginText(summary)}</p>
 <h1><span class="sign" aria-hidden="true"><span>${sign}</span></span> ${word}</h1>

@@ -146,6 +146,10 @@ export function judge(analyzed: JudgeInput, settings: ChainRun["settings"]): Bui
     explain: (metric) => {
       if (/_(transactions|entries)$/.test(metric) && lookup.acknowledged === 0)
         return `no ${run.terms.transaction} was acknowledged`;
+      if (metric === "duplicate_transactions" && findings.metrics[metric] === 0 && lookup.final === 0)
+        return `no ${run.terms.transaction} of the load is in ${run.terms.finalChain}`;
+      if (/^(forked_heights|changed_final_blocks)$/.test(metric) && blocks.heights.length + lostHeights.size === 0)
+        return `no ${run.terms.finalBlock} was read`;
       return Number.isFinite(findings.metrics[metric]) ? undefined : whyNoValue(run, metric, isSplit, findings);
     },
     section: (summary) =>

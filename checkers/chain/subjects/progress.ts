@@ -18,7 +18,13 @@ export function progressSubjects(context: ChainContext): Subject[] {
     normalGapMs: settings.normal?.blockGapMs,
     boundsOneGap: settings.normal?.boundsOneGap,
   };
-  const head = { ...common, name: `the ${terms.chain}`, takes: `${terms.blocks} take`, events: blockEvents(context) };
+  const head = {
+    ...common,
+    name: `the ${terms.chain}`,
+    takes: `${terms.blocks} take`,
+    pace: { name: terms.blocks, heightAt: (atMs: number) => heads.at(atMs) },
+    events: blockEvents(context),
+  };
   if (!reportsFinality(context)) return [head];
   return [head, { ...common, name: `the ${terms.finalHeight}`, task: "to advance", ...finalitySeries(context) }];
 }

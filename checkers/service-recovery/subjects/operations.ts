@@ -82,8 +82,9 @@ function subjectOf(series: OperationSeries, context: ServiceContext): OperationS
     const mayBeIdle = seconds.at(-1)?.lastDoneMs !== undefined;
     return { ...subject, mayBeIdle, ignoredGaps: "ended", target: { operation, context: { account } } };
   }
+  if (spec.chain === undefined) return { ...subject, recoverMs: settings.recoverMs, pace: { name: operation } };
   // On a chain, requests can succeed only after the first new block.
-  return { ...subject, recoverMs: settings.recoverMs && settings.recoverMs + (spec.chain ? spec.timeoutMs : 0) };
+  return { ...subject, recoverMs: settings.recoverMs && settings.recoverMs + spec.timeoutMs };
 }
 
 const atStart = ({ seconds }: OperationSeries, timeline: Timeline): Second[] =>

@@ -41,6 +41,8 @@ export interface Subject {
   readonly takes?: string;
   /** Completes "takes 2 s" if the name does not say what takes that time, such as `to receive a block`. */
   readonly task?: string;
+  /** Present if a pass states the smallest detectable slowdown of this subject. Only a chain has heights. */
+  readonly pace?: { readonly name: string; readonly heightAt?: (atMs: number) => number };
   /** The errors at the end of the run. */
   readonly codes?: readonly string[];
   /** The setting that declares damage of a kind to be normal, worded to follow "if that is normal,". */

@@ -40,6 +40,12 @@ const runs = releases.flatMap((release) =>
   ),
 );
 
+/** The metrics that earlier releases reported as 0 or 1 although the experiment had nothing to measure. */
+const unmeasured: Readonly<Record<string, readonly string[]>> = {
+  "released-quorum": ["lost_writes", "missing_writes", "pace_ratio"],
+  kv: ["linearizable"],
+};
+
 describe.each(runs)("run $name/$run recorded with release $release", ({ release, name, run }) => {
   let scratch: string;
   let folder: string;
@@ -59,7 +65,8 @@ describe.each(runs)("run $name/$run recorded with release $release", ({ release,
     // `summary` falls back to the stored verdict, so only `recomputed` shows what the current rules decide.
     expect(recomputed.verdict, JSON.stringify(recomputed.reasons)).toBe(recorded.verdict);
     expect(recomputed.objectives).toMatchObject(recorded.objectives.map(({ metric, met }) => ({ metric, met })));
-    expect(recomputed.metrics).toMatchObject(recorded.metrics);
+    const measured = Object.entries(recorded.metrics).filter(([metric]) => !unmeasured[name]?.includes(metric));
+    expect(recomputed.metrics).toMatchObject(Object.fromEntries(measured));
     expect(await hashesOf(folder)).toEqual(before);
   });
 

@@ -5,9 +5,11 @@ import { join } from "node:path";
 import { conclusion } from "../../../analysis/report/conclusion.ts";
 import { analyseRun } from "../../../analysis/summary.ts";
 import type { Summary, Verdict } from "../../../schema/results/summary.ts";
+import type { SlowdownLimit } from "../../../schema/results/summary-pace.ts";
 import { drawScenario, type Scenario } from "./scenarios.ts";
 import { simulate } from "./simulation/simulate.ts";
 import type { Facts } from "./simulation/world.ts";
+import { slowedSuffix, withSlowdown } from "./slowdowns.ts";
 import { timelineOf } from "./timeline.ts";
 import { type CaseClass, truthOf } from "./truth.ts";
 
@@ -30,6 +32,8 @@ export interface Outcome {
   readonly metrics: Summary["metrics"];
   /** The smallest number of lost writes that the verdict claims to detect. */
   readonly detectableWrites: number;
+  /** The smallest slowdown that the verdict claims to detect. */
+  readonly slowdownLimit?: SlowdownLimit | undefined;
   readonly facts: Facts;
   readonly waitedMs: number;
 }
@@ -44,14 +48,20 @@ export function drawCases(seed: number, quotas: Quotas): { cases: Case[]; drawn:
   const cases: Case[] = [];
   const drawn: CaseClass[] = [];
   const missing = { ...quotas };
+  const addIfMissing = (one: Case): void => {
+    const count = missing[one.truth] ?? 0;
+    if (count === 0) return;
+    missing[one.truth] = count - 1;
+    cases.push(one);
+  };
   for (let index = 0; Object.values(missing).some((count) => count > 0); index += 1) {
     const scenario = drawScenario(seed, index);
     const truth = truthOf(timelineOf(scenario));
     drawn.push(truth);
-    const count = missing[truth] ?? 0;
-    if (count === 0) continue;
-    missing[truth] = count - 1;
-    cases.push({ id: `${seed}-${index}`, scenario, truth });
+    const id = `${seed}-${index}`;
+    addIfMissing({ id, scenario, truth });
+    if (truth === "sound" && scenario.damage === null)
+      addIfMissing({ id: `${id}${slowedSuffix}`, scenario: withSlowdown(scenario), truth: "slowed" });
   }
   return { cases, drawn };
 }
@@ -62,6 +72,7 @@ export async function judgeInFolder(scenario: Scenario, folder: string): Promise
   const { recomputed } = await analyseRun(folder);
   const { verdict, caveats = [], metrics, durability } = recomputed;
   const detectableWrites = Math.round((durability?.shown_loss ?? 0) * (durability?.acknowledged ?? 0));
+  const slowdownLimit = recomputed.shown_slowdown?.limit;
   const states = statesOf(recomputed);
   const headline = conclusion(recomputed);
   return {
@@ -72,6 +83,7 @@ export async function judgeInFolder(scenario: Scenario, folder: string): Promise
     caveats,
     metrics,
     detectableWrites,
+    slowdownLimit,
     ...simulated,
   };
 }

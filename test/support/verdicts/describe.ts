@@ -2,6 +2,7 @@ import { formatMs } from "../../../analysis/report/format.ts";
 import type { Design } from "./designs.ts";
 import { recoverLimitMs } from "./pace.ts";
 import { placeClusterOutage } from "./simulation/cluster-outage.ts";
+import { addedMsOf, onsetMsOf } from "./slowdowns.ts";
 import { measureFromMs, type Timeline } from "./timeline.ts";
 
 const namesOf = (traits: Readonly<Record<string, boolean>>): string[] =>
@@ -65,6 +66,10 @@ export function describeTimeline(timeline: Timeline): string[] {
   if (defect !== null) {
     const { kind, member, fromMs, ...extent } = defect;
     return [...lines, `Defect from ${timeOf(fromMs)}: ${kind} (${member.pod}), ${JSON.stringify(extent)}`];
+  }
+  if (timeline.slowdown !== undefined) {
+    const added = formatMs(addedMsOf(timeline));
+    return [...lines, `Slowdown from ${timeOf(onsetMsOf(timeline))} by ${added}: ${JSON.stringify(timeline.slowdown)}`];
   }
   if (damage === null) return [...lines, "Damage: none"];
   const { subject, pattern, kept, periodMs, member, operation, fromMs } = damage;

@@ -65,6 +65,7 @@ function describeExperiment(timeline: Timeline, savedFile: string): object {
       ? { actions: [describeUpgrade(outages)] }
       : { faults: outages.map((outage) => describeFault(outage, conditions.startsOnEvents)) }),
     ...(recoverMs !== null && { recover: duration(recoverMs) }),
+    ...(timeline.slowdown?.declaresGaps && { usualGap: "60s" }),
     objectives: [...allowanceForOutages(timeline), ...(experiment.hasObjectives ? objectivesOf(timeline) : [])],
   };
 }

@@ -9,6 +9,7 @@ import { type Conditions, conditions } from "./conditions.ts";
 import { type DrawnDefect, defects } from "./defects.ts";
 import { type Design, designs, logUniform, maxMembers, permutationsOf, shares } from "./designs.ts";
 import { type Silence, silences } from "./silence.ts";
+import type { DrawnSlowdown } from "./slowdowns.ts";
 import { type UnknownOutcomes, unknownOutcomes } from "./unknown-outcomes.ts";
 
 export interface DrawnFault {
@@ -94,6 +95,8 @@ export interface Scenario {
   readonly unknownOutcomes: UnknownOutcomes | null;
   readonly clusterOutage: DrawnClusterOutage | null;
   readonly silence: Silence;
+  /** A slowdown is added only to a copy of a sound scenario. */
+  readonly slowdown?: DrawnSlowdown;
 }
 
 export const numberings = permutationsOf([...Array(maxMembers).keys()]);

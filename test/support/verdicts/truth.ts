@@ -24,6 +24,7 @@ export const opinions = {
   slow: "The network may need longer than `recover`, but not twice as long, or a member syncs for over 10 s without `recover`.",
   unseen: "By design, a working validator neither proposes nor has its votes in any block.",
   obscured: "The machine is short of CPU, or DNS or the API server has an outage, and the network is not sound.",
+  slowed: "A copy of a sound network without damage, whose blocks or responses take steadily longer from some time on.",
 } as const;
 export type Opinion = keyof typeof opinions;
 
@@ -52,6 +53,7 @@ export function truthOf(timeline: Timeline): CaseClass {
   if (timeline.clusterOutage !== null)
     return timeline.defect === null && truthOfRecovery(timeline) === "sound" ? "outage" : "obscured";
   if (timeline.defect !== null) return timeline.defect.kind === "divergence" ? "diverged" : "unsafe";
+  if (timeline.slowdown !== undefined) return "slowed";
   const truth = truthOfRecovery(timeline);
   if (timeline.conditions.shortage === null) return truth;
   return truth === "sound" ? "busy" : "obscured";

@@ -19,6 +19,7 @@ import { limits, never } from "../limits.ts";
 import type { Judged, Subject } from "../subject.ts";
 import type { Timeline } from "../timeline.ts";
 import type { Change } from "./change.ts";
+import { paceEvidenceOf } from "./pace-evidence.ts";
 import { shareChanges } from "./share-changes.ts";
 import { timeChanges } from "./time-changes.ts";
 
@@ -27,7 +28,7 @@ export function reportChanges(
   run: Surroundings,
   timeline: Timeline,
   outcomes: readonly Judged[],
-): Pick<BuiltInJudgement, "caveats" | "paceRatio"> {
+): Pick<BuiltInJudgement, "caveats" | "paceRatio" | "paces"> {
   const subjects = outcomes.flatMap(({ state, subject }) => (state === "held" ? subject : []));
   const changes = [...Map.groupBy(subjects, groupOf).values()].flatMap((peers) => [
     ...timeChanges(peers, timeline),
@@ -44,6 +45,7 @@ export function reportChanges(
       return `${describe(change, sinceText(run, timeline, change))}${isBusy ? ", while the machine was short of CPU" : ""}`;
     }),
     paceRatio: Math.min(1, ...largest.map(({ keptShare }) => keptShare)),
+    paces: subjects.flatMap((subject) => paceEvidenceOf(subject, timeline)),
   };
 }
 

@@ -1,5 +1,5 @@
 /** Finds the subjects that halt, take longer or lag further behind than before. */
-import { findRise, smallestOutlier } from "../../../../analysis/metrics/change-points.ts";
+import { findRise, type RiseLimits, smallestOutlier } from "../../../../analysis/metrics/change-points.ts";
 import { type Gap, gapsOf, meanOf, type UsualGaps, usualGapsOf } from "../gaps.ts";
 import { unusualLagsOf, usualLagOf } from "../lags.ts";
 import { changeLimits, limits, never } from "../limits.ts";
@@ -17,13 +17,17 @@ export function timeChanges(peers: readonly Subject[], timeline: Timeline): Chan
   return measured.flatMap(({ subject, gaps }) => {
     const declaredMs = subject.boundsOneGap ? 0 : (subject.normalGapMs ?? 0);
     const isDeclared = (gap: Gap) => provedMsOf(gap) > shortestHaltOf(usual) && provedMsOf(gap) <= declaredMs;
-    const calm = calmGapsOf(subject, gaps, timeline).filter((gap) => !isDeclared(gap));
+    const all = calmGapsOf(subject, gaps, timeline);
+    const calm = all.filter((gap) => !isDeclared(gap));
     // Pauses that the start has too are normal, unless they take more time than the rule allows for new ones.
     const always = haltsOf(subject, calm, { ...usual, longestMs: 0 }, timeline);
     const isOften =
       declaredMs === 0 && always !== undefined && always.count >= limits.repeats && always.keptShare < limits.keptShare;
     const halts = haltsOf(subject, calm, usual, timeline) ?? (isOften ? always : undefined);
-    const slowdown = slowdownOf(subject, calm, timeline);
+    // `usualGap` declares occasional long gaps. If most gaps have become that long, the subject has slowed down.
+    const ofAll = calm.length < all.length ? slowdownOf(subject, all, timeline) : undefined;
+    const slowed = all.filter(({ fromMs }) => fromMs >= (ofAll?.fromMs ?? never));
+    const slowdown = 2 * slowed.filter(isDeclared).length > slowed.length ? ofAll : slowdownOf(subject, calm, timeline);
     // If most gaps have become halts, the subject is better described as slow.
     const isSlow = slowdown && (!halts || 2 * halts.count > calm.filter(({ fromMs }) => fromMs >= halts.fromMs).length);
     return (isSlow ? slowdown : halts) ?? lagOf(subject, timeline) ?? [];
@@ -31,7 +35,7 @@ export function timeChanges(peers: readonly Subject[], timeline: Timeline): Chan
 }
 
 /** Returns the ended gaps, without those of the faults and of the subject's return from them. */
-function calmGapsOf({ hasNoUsualGaps }: Subject, gaps: readonly Gap[], timeline: Timeline): Gap[] {
+export function calmGapsOf({ hasNoUsualGaps }: Subject, gaps: readonly Gap[], timeline: Timeline): Gap[] {
   const { faultsToMs } = timeline;
   const firstMs = gaps.find(({ fromMs }) => fromMs > faultsToMs)?.fromMs ?? 0;
   const resumedMs = hasNoUsualGaps ? faultsToMs : Math.max(faultsToMs + limits.minInterruptionMs, firstMs);
@@ -39,7 +43,7 @@ function calmGapsOf({ hasNoUsualGaps }: Subject, gaps: readonly Gap[], timeline:
   return gaps.filter(({ fromMs, toMs }) => toMs < never && isUndisturbed(untilResumed, fromMs, toMs));
 }
 
-const provedMsOf = ({ fromMs, provedToMs }: Gap): number => provedToMs - fromMs;
+export const provedMsOf = ({ fromMs, provedToMs }: Gap): number => provedToMs - fromMs;
 const shortestHaltOf = ({ longestMs = 0 }: UsualGaps): number =>
   Math.max(limits.minInterruptionMs, limits.pauseMargin * longestMs);
 
@@ -59,13 +63,15 @@ function haltsOf(subject: Subject, gaps: readonly Gap[], usual: UsualGaps, { loa
   return { kind: "halts", subject, ...period, keptShare, count, longestMs, beforeMs } as const;
 }
 
+export const riseLimitsOf = ({ lags }: Subject): RiseLimits => ({
+  amount: lags === undefined ? changeLimits.slowerMs : limits.lagSlackMs,
+  share: changeLimits.lostShare,
+  standardErrors: changeLimits.standardErrors,
+});
+
 function slowdownOf(subject: Subject, gaps: readonly Gap[], { loadFromMs }: Timeline): Change | undefined {
-  const split = findRise(gaps.map(provedMsOf), {
-    first: gaps.findIndex(({ fromMs }) => fromMs >= loadFromMs + limits.windowMs / 2),
-    amount: subject.lags === undefined ? changeLimits.slowerMs : limits.lagSlackMs,
-    share: changeLimits.lostShare,
-    standardErrors: changeLimits.standardErrors,
-  });
+  const first = gaps.findIndex(({ fromMs }) => fromMs >= loadFromMs + limits.windowMs / 2);
+  const split = findRise(gaps.map(provedMsOf), first, riseLimitsOf(subject));
   if (split === undefined) return undefined;
   const meansOf = (lengthOf: (gap: Gap) => number) =>
     [meanOf(gaps.slice(0, split).map(lengthOf)), meanOf(gaps.slice(split).map(lengthOf))] as const;

@@ -1,6 +1,7 @@
 import type { Random } from "../../../../workloads/core/random.ts";
 import { type ChainDesign, longestRandomInterval } from "../designs.ts";
 import { workBetweenPausesMs } from "../pace.ts";
+import { addedMsAt } from "../slowdowns.ts";
 import { isUpgraded, type Member, weightOf } from "../timeline.ts";
 import type { World } from "./world.ts";
 
@@ -60,7 +61,8 @@ export class Consensus {
     const factor = intervals === "random" ? Math.min(longestRandomInterval, -Math.log(1 - this.#random.next())) : 1;
     const pauseMs = result === "block" ? this.#pauseAtEpoch(nowMs) : 0;
     const timeoutMs = result === "missed turn" ? (this.#world.timeline.damage?.missedTurnMs ?? 0) : 0;
-    const nextMs = nowMs + Math.max(factor * blockMs, backOffMs) + pauseMs + timeoutMs;
+    const roundMs = blockMs + addedMsAt(this.#world.timeline, nowMs);
+    const nextMs = nowMs + Math.max(factor * roundMs, backOffMs) + pauseMs + timeoutMs;
     this.#world.at(this.#world.runnableAtMs(nextMs), () => this.#runRound());
   }
 

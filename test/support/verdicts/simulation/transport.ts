@@ -106,7 +106,8 @@ class SimulatedConnection implements Pick<Connection, "send" | "end"> {
   send(request: Dispatcher.DispatchOptions, handler: Dispatcher.DispatchHandler): void {
     const world = this.#world;
     this.#handler = handler;
-    world.at(world.runnableAtMs(world.stoppedBy(this.#member)?.runsAtMs ?? world.nowMs) + latencyMs, async () => {
+    const runsAtMs = world.runnableAtMs(world.stoppedBy(this.#member)?.runsAtMs ?? world.nowMs);
+    world.at(runsAtMs + latencyMs + world.responseMsAt(runsAtMs), async () => {
       if (this.#handler !== handler) return;
       const response = await this.#serve(this.#member, request);
       if (this.#handler !== handler) return;

@@ -4,6 +4,7 @@ import { VirtualClock } from "../../virtual-clock.ts";
 import type { DefectKind } from "../defects.ts";
 import { failsEvent, interruptionsUntil, spread, workedUntilMs } from "../patterns.ts";
 import type { Subject } from "../scenarios.ts";
+import { responseTimesOf } from "../slowdowns.ts";
 import { loadFromMs, type Member, measureFromMs, type Outage, restarts, type Timeline } from "../timeline.ts";
 import { availableAtMs, type ClusterOutage, delayFaults, isolationsOf, placeClusterOutage } from "./cluster-outage.ts";
 
@@ -60,6 +61,7 @@ export class World {
     reorgDepth: 0,
     longestGapMs: 0,
   };
+  readonly responseMsAt: (atMs: number) => number;
   readonly #outages: ReadonlyMap<Member, readonly Outage[]>;
   readonly #eventCounts = new Map<Subject, number>();
   #defectEvents = 0;
@@ -70,6 +72,7 @@ export class World {
     this.clusterOutage = placeClusterOutage(timeline);
     this.timeline = delayFaults(timeline, this.clusterOutage);
     const outages = [...this.timeline.outages, ...isolationsOf(timeline, this.clusterOutage)];
+    this.responseMsAt = responseTimesOf(timeline);
     this.#outages = new Map(members.map((member) => [member, outages.filter((one) => one.members.includes(member))]));
   }
 

@@ -1,8 +1,10 @@
 import { expect, test } from "vitest";
-import { confidenceBounds, renderTables } from "../../../../scripts/benchmark-verdicts/tables.ts";
+import { confidenceBounds } from "../../../../scripts/benchmark-verdicts/shares.ts";
+import { renderTables } from "../../../../scripts/benchmark-verdicts/tables.ts";
 import { drawCases, type JudgedCase, type Quotas } from "../../../support/verdicts/cases.ts";
 import { isWrong } from "../../../support/verdicts/grading.ts";
 import { culpritOf, hasWrongHeadline, namingOf } from "../../../support/verdicts/headlines.ts";
+import { addedMsOf } from "../../../support/verdicts/slowdowns.ts";
 
 test.each([
   { count: 0, total: 2_000, low: 0, high: 1 - 0.025 ** (1 / 2_000) },
@@ -40,6 +42,17 @@ test("the tables have the verdicts and the share of each class, and list the wro
   expect(text).toContain("| late | 75.0 % |");
   expect(text).toContain(" | sound | fail | ");
   expect(text).not.toContain(" | late | pass | ");
+});
+
+test("the tables count a silent pass of a slowdown above the stated limit, and not one below it", () => {
+  const covered = judgedAs({ slowed: 20 }, {}).filter(({ scenario }) => scenario.slowdown?.start === null);
+  const judged = covered.slice(0, 3).map((one, index) => {
+    const limitMs = addedMsOf(one.scenario) * (index === 0 ? 1 : 3);
+    return { ...one, slowdownLimit: { added_ms: limitMs, onset: "middle", lasting_ms: 10_000 } as const };
+  });
+  const text = renderTables(judged, ["sound"]);
+  expect(text).toContain("| above the stated limit | 1 | 1: 100.0 %");
+  expect(text).toContain("| below half the limit | 2 | 2: 100.0 %");
 });
 
 test.each([

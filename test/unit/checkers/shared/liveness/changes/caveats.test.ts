@@ -36,7 +36,7 @@ const everySecond = (isGood: (second: number) => boolean) =>
 describe("a subject that has recovered", () => {
   test("gets no caveat if it is slow only for a while after the fault", () => {
     const chain = chainWith((atMs) => (atMs > 20_000 && atMs < 45_000 ? 1_000 : 500));
-    expect(judge(chain)).toEqual({ states: ["held"], caveats: [], paceRatio: 1 });
+    expect(judge(chain)).toEqual({ states: ["held"], caveats: [], paceRatio: 1, paces: [] });
   });
 
   test("is stated with both figures if it stays slower", () => {
@@ -44,6 +44,7 @@ describe("a subject that has recovered", () => {
       states: ["held"],
       caveats: ["blocks take 2.5 s since the restart of member-0 (500 ms before)"],
       paceRatio: 0.2,
+      paces: [],
     });
   });
 
@@ -62,6 +63,13 @@ describe("a subject that has recovered", () => {
 
   test("is not stated for halts that `usualGap` declares", () => {
     expect(judge({ ...halting(4_000, 28_000), normalGapMs: 7_500 }).caveats).toEqual([]);
+  });
+
+  test("is stated if all of its gaps become as long as those that `usualGap` declares", () => {
+    const chain = chainWith((atMs) => (atMs < 20_000 ? 1_000 : 4_000));
+    expect(judge({ ...chain, normalGapMs: 7_500 }).caveats).toEqual([
+      "blocks take 4 s since the restart of member-0 (1 s before)",
+    ]);
   });
 
   test("is stated if it misses votes that it used to cast", () => {
