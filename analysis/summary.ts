@@ -19,7 +19,7 @@ import { paceDoubtOf } from "./checks/pace.ts";
 import { reportValidity, runValidityChecks } from "./checks/validity.ts";
 import { certainCrashesOf } from "./damage/certain-crashes.ts";
 import { readCrashes } from "./damage/crashes.ts";
-import { damageOf } from "./damage/damage.ts";
+import { damageOf, withoutAdviceOnConsequences } from "./damage/damage.ts";
 import type { CompleteRun } from "./measured-run.ts";
 import { collectWrites, measureFailovers, unknownFailover } from "./metrics/failover.ts";
 import { faultEffects } from "./metrics/fault-effects.ts";
@@ -121,12 +121,13 @@ async function measureRun(data: RunData): Promise<CompleteRun | null> {
     ...measureDisturbances({ spec, conductor, workers, measureFromMs }, systemOf(experiment.network).writes),
   };
   const checked = await runCheckers(measured);
-  return {
+  const whole = {
     ...measured,
     checked,
     ...splitUnboundedMetrics(computeMetrics(measured, checked)),
     noise: noiseFloors(measured),
   };
+  return withoutAdviceOnConsequences(whole, damageOf(whole, evaluateAllObjectives(experiment.objectives, whole)));
 }
 
 /** Computes the failovers, fault effects and halt, which all need the writes in chronological order. */

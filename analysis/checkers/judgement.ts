@@ -38,6 +38,8 @@ export interface Violation {
   readonly atMs?: number;
   /** The damage may have started this much later than `atMs`, such as one block interval after the last block. */
   readonly uncertaintyMs?: number;
+  /** The clause at the end of `text` that explains how to accept the damage. It is replaced if other damage came first. */
+  readonly advice?: string;
   readonly proof?: TextTable;
   /** The operations that prove the violation, for the timeline of the fault search. */
   readonly operations?: readonly Span[];

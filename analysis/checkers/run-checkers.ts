@@ -59,6 +59,7 @@ const judgementSchema = z.strictObject({
         cause: z.string().optional(),
         atMs: z.number().optional(),
         uncertaintyMs: z.number().min(0).optional(),
+        advice: z.string().optional(),
         proof: textTableSchema.optional(),
         operations: z.array(spanSchema).optional(),
       }),

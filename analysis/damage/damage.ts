@@ -6,12 +6,14 @@ import type { Damage } from "../../schema/results/summary-damage.ts";
 import type { CompleteRun } from "../measured-run.ts";
 import { isCountExceeded } from "../objectives.ts";
 import { faultName, formatNames, lowerFirst, plural } from "../report/format.ts";
+import { isSymptom, podsNamedIn, type Rank, rankOf, ranks } from "./causes.ts";
 import { type Crash, crashTimeOf, killedExitCode } from "./crashes.ts";
 import { orderEvents, type UncertainEvent } from "./order.ts";
 
 /** The bounds are milliseconds into the measure phase. */
 interface DamageEvent extends UncertainEvent {
   readonly damage: Damage;
+  readonly rank: Rank;
 }
 
 /** Polling makes every time imprecise by about this much. */
@@ -23,36 +25,61 @@ const maxQuotedLength = 200;
 export function damageOf(run: CompleteRun, objectives: readonly ObjectiveResult[]): Damage[] {
   const exceeded = objectives.filter(isCountExceeded);
   const violations = violationEvents(run);
-  const symptoms = violations.filter(({ isSymptom }) => isSymptom);
   // A crash that the experiment tolerates is damage only if the member stayed down, and the network suffered.
   const crashes = exceeded.some(({ metric }) => metric === "restarts")
     ? run.crashes
-    : run.crashes.filter(({ hasRecovered }) => !hasRecovered && symptoms.length > 0);
-  return orderEvents<DamageEvent>([
+    : run.crashes.filter(({ hasRecovered }) => !hasRecovered && violations.some(({ rank }) => isSymptom(rank)));
+  const events = [
     ...groupCrashes(crashes).map((group) => crashEvent(run, group)),
-    ...violations.filter(({ isSymptom }) => !isSymptom),
+    ...violations,
     ...forbiddenLineEvents(run, exceeded),
-    ...symptoms,
-  ]).map(({ damage }) => damage);
+  ];
+  const lacksPod = ({ damage }: DamageEvent): number => Number(damage.pod === undefined);
+  // Among defects, that of one member is the better lead. A symptom that names one pod may be shared by all of them.
+  const byCause = (one: DamageEvent, other: DamageEvent): number =>
+    ranks.indexOf(one.rank) - ranks.indexOf(other.rank) ||
+    (one.rank === "defect" ? lacksPod(one) - lacksPod(other) : 0);
+  return orderEvents(events.sort(byCause)).map(({ damage }) => damage);
+}
+
+/** Removes the advice to accept damage as normal from every violation that follows other damage. */
+export function withoutAdviceOnConsequences(run: CompleteRun, damage: readonly Damage[]): CompleteRun {
+  const first = damage[0]?.violation;
+  const checked = run.checked.map((outcome) => {
+    const texts = new Map<string, string>();
+    for (const [index, { text, advice, isAllowed }] of outcome.violations.entries()) {
+      const isFirst = first?.checker === outcome.checker.name && first.index === index;
+      if (advice !== undefined && !isAllowed && !isFirst)
+        texts.set(text, text.replace(advice, "this may be a consequence of the first damage"));
+    }
+    const reword = <Item extends { readonly text: string }>(item: Item): Item => ({
+      ...item,
+      text: texts.get(item.text) ?? item.text,
+    });
+    return { ...outcome, violations: outcome.violations.map(reword), properties: outcome.properties.map(reword) };
+  });
+  return { ...run, checked };
 }
 
 /** Returns the first violation of each kind that is not allowed. */
-function violationEvents({ checked }: CompleteRun): (DamageEvent & { readonly isSymptom: boolean })[] {
+function violationEvents({ checked, spec: { endpoints } }: CompleteRun): DamageEvent[] {
   return checked.flatMap(({ checker, violations }) => {
     const failing = violations
       .filter(({ isAllowed }) => !isAllowed)
       .map((violation) => {
         const { kind, rule, cause, atMs, uncertaintyMs = 0 } = violation;
-        // A violation that a failed node can cause is also the usual result of a crash or a split.
-        const isSymptom = rule.needsHealthyCluster === true && !rule.isCause;
+        const rank = rankOf(violation, endpoints);
+        const text = cause ?? lowerFirst(rule.description).replace(/\.$/, "");
+        const [pod, ...otherPods] = podsNamedIn(text, endpoints);
         const damage: Damage = {
           kind: "violation",
           at_ms: atMs ?? null,
-          text: cause ?? lowerFirst(rule.description).replace(/\.$/, ""),
+          text,
+          ...(pod !== undefined && otherPods.length === 0 && rank !== "network" && { pod }),
           violation: { checker: checker.name, index: violations.indexOf(violation) },
         };
-        const latestMs = (atMs ?? Infinity) + uncertaintyMs + (isSymptom ? symptomLeadMs : pollingMs);
-        return { kind, damage, isSymptom, earliestMs: atMs ?? -Infinity, latestMs };
+        const latestMs = (atMs ?? Infinity) + uncertaintyMs + (isSymptom(rank) ? symptomLeadMs : pollingMs);
+        return { kind, damage, rank, earliestMs: atMs ?? -Infinity, latestMs };
       });
     return [...Map.groupBy(failing, ({ kind }) => kind).values()].map((same) =>
       same.reduce((first, other) => (other.latestMs < first.earliestMs ? other : first)),
@@ -69,7 +96,8 @@ function forbiddenLineEvents(run: CompleteRun, exceeded: readonly ObjectiveResul
       return [];
     const atMs = Math.round(line.atMs - run.measureFromMs);
     const text = `${line.pod} logged "${line.text.trim().slice(0, maxQuotedLength)}", which an objective forbids`;
-    return { damage: { kind: "log", at_ms: atMs, text, pod: line.pod }, earliestMs: atMs, latestMs: atMs + pollingMs };
+    const damage: Damage = { kind: "log", at_ms: atMs, text, pod: line.pod };
+    return { damage, rank: "forbidden line", earliestMs: atMs, latestMs: atMs + pollingMs };
   });
 }
 
@@ -113,6 +141,7 @@ function crashEvent({ conductor, measureFromMs }: CompleteRun, group: CrashGroup
   const earliestMs = Math.min(atMs, (restart?.stoppedAtMs ?? Infinity) - measureFromMs);
   return {
     damage: { kind: "crash", at_ms: atMs, text, ...(detail !== "" && { detail }), pod },
+    rank: "crash",
     earliestMs,
     latestMs: atMs,
   };

@@ -1,5 +1,4 @@
 import type { Summary } from "../../schema/results/summary.ts";
-import type { Damage } from "../../schema/results/summary-damage.ts";
 import { plural, upperFirst } from "./format.ts";
 
 export const damageTitle = "The first damage, and what followed";
@@ -10,12 +9,10 @@ const maxSummarized = 2;
 /** Formats a time into the measure phase in seconds, the unit of the timeline. */
 export const formatOffset = (atMs: number): string => `${Number((atMs / 1000).toFixed(1))} s`;
 
-/** Returns one sentence for the first damage, then the others by time. It is empty if the conclusion already says everything. */
+/** Returns one sentence for the first damage, then the others in their order. It is empty if the conclusion already says everything. */
 export function damageSentences({ verdict, damage = [] }: Summary): string[] {
   if (verdict === "fail" && damage.length === 1 && damage[0]?.detail === undefined) return [];
-  const timeOf = ({ at_ms }: Damage): number => at_ms ?? Number.MAX_VALUE;
-  const later = damage.slice(1).sort((one, other) => timeOf(one) - timeOf(other));
-  const sentences = [...damage.slice(0, 1), ...later].slice(0, maxListed).map(({ kind, at_ms, text, detail }) => {
+  const sentences = damage.slice(0, maxListed).map(({ kind, at_ms, text, detail }) => {
     const when = at_ms === null ? "time unknown" : `${kind === "violation" ? "from" : "at"} ${formatOffset(at_ms)}`;
     return `${upperFirst(when)}: ${text}${detail === undefined ? "" : ` (${detail})`}.`;
   });

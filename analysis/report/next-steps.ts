@@ -3,18 +3,22 @@ import { basename, dirname, join, relative, resolve } from "node:path";
 import { logFile } from "../../schema/logs/log-format.ts";
 import type { CaptureRecord } from "../../schema/results/diagnostics.ts";
 import type { Summary } from "../../schema/results/summary.ts";
-import { type Anchor, anchorsOf } from "../timeline/anchors.ts";
+import { type Anchor, anchorsOf, defaultWindowMs } from "../timeline/anchors.ts";
 
 export const missingLogsFix =
   "Logs are kept unless the experiment sets observe: {logs: false} or Orrery may not read them. Older versions kept them only on request.";
 
 const shellWord = (text: string): string => (/^[\w./:-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`);
 
-/** Returns the command that prints the timeline around an anchor. */
-export function logsCommand(run: string, { name, pod }: Anchor, results = "results"): string {
+/** Returns the command that prints the timeline around an anchor, from the last start of the anchor's pod on. */
+export function logsCommand(run: string, { name, pod, atMs, startMs = atMs }: Anchor, results = "results"): string {
+  const period =
+    startMs < atMs - defaultWindowMs
+      ? ["--from", `${Math.floor(startMs / 1000)}s`, "--to", `${Math.ceil((atMs + defaultWindowMs) / 1000)}s`]
+      : ["--around", name];
   const member = pod === undefined ? [] : ["--member", pod];
   const folder = results === "results" ? [] : ["--results", results];
-  return ["orrery", "logs", run, "--around", name, ...member, ...folder].map(shellWord).join(" ");
+  return ["orrery", "logs", run, ...period, ...member, ...folder].map(shellWord).join(" ");
 }
 
 /** Returns the lines that end a verdict other than pass in the terminal. Paths are valid in `workingFolder`. */

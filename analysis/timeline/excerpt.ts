@@ -1,6 +1,7 @@
 /** The part of the timeline that the reports of a run show if it did not pass. */
 
 import { visibleText } from "../../schema/logs/line-matcher.ts";
+import type { LogLine } from "../../schema/logs/log-format.ts";
 import type { Summary } from "../../schema/results/summary.ts";
 import { type Anchor, anchorsOf, defaultWindowMs, measureStartOf } from "./anchors.ts";
 import { entriesOf, readTimeline, rowsOf, type Timeline, type TimelineEntry, type TimelineRow } from "./timeline.ts";
@@ -10,6 +11,8 @@ export interface Excerpt extends Timeline {
   readonly measureFromMs: number;
   /** The pods that the first damage names. */
   readonly suspects: readonly string[];
+  /** The lines of the anchor's pod that follow its last start. `lines` includes them. */
+  readonly startup: readonly LogLine[];
   /** The line that the first damage quotes. */
   readonly quoted: TimelineEntry | undefined;
 }
@@ -26,6 +29,8 @@ export interface ExcerptLimits {
 /** The times in a summary are rounded, and its quotes are shortened. */
 const roundingMs = 2;
 const comparedLength = 100;
+/** The first lines of a restarted container come within this time, even if Kubernetes delays the restart. */
+const startupMs = 60_000;
 
 /** Returns null, without reading a file, for a run that passed or never started. */
 export async function readExcerpt(folder: string, summary: Summary): Promise<Excerpt | null> {
@@ -44,12 +49,17 @@ export async function readExcerpt(folder: string, summary: Summary): Promise<Exc
     const start = visibleText(line.text).trim().slice(0, comparedLength);
     return start !== "" && damage.includes(`"${start}`);
   });
-  return { ...timeline, anchor, measureFromMs, suspects, quoted };
+  const startAtMs = measureFromMs + (anchor.startMs ?? Infinity);
+  const earlier = { fromMs: startAtMs, toMs: Math.min(startAtMs + startupMs, period.fromMs - 1), pods: suspects };
+  const before = earlier.fromMs > earlier.toMs ? null : await readTimeline(folder, summary, measureFromMs, earlier);
+  const lines = timeline.lines && [...(before?.lines ?? []), ...timeline.lines];
+  const startup = (lines ?? []).filter((line) => line.pod === anchor.pod && line.atMs >= startAtMs);
+  return { ...timeline, lines, anchor, measureFromMs, suspects, startup, quoted };
 }
 
-/** Selects the entries next to the anchor. Each container has its own limit, so a verbose one hides no other. */
+/** Selects the entries next to the anchor, and the first lines after the last start of its pod. Each container has its own limit, so a verbose one hides no other. */
 export function excerptRows(excerpt: Excerpt, limits: ExcerptLimits): TimelineRow[] {
-  const { anchor, measureFromMs, suspects, quoted } = excerpt;
+  const { anchor, measureFromMs, suspects, startup, quoted } = excerpt;
   const splitMs = measureFromMs + anchor.atMs - roundingMs;
   const nearest = <Entry extends TimelineEntry>(entries: readonly Entry[], count: number): Entry[] => {
     // Thousands of lines can have the same time as a panic, so the time alone does not locate it.
@@ -57,11 +67,16 @@ export function excerptRows(excerpt: Excerpt, limits: ExcerptLimits): TimelineRo
     const split = position >= 0 ? position : entries.findLastIndex(({ atMs }) => atMs < splitMs) + 1;
     return entries.slice(Math.max(0, split - count), split + count);
   };
+  const sinceStart = new Set(startup);
   const lines = [...Map.groupBy(excerpt.lines ?? [], ({ pod, container }) => `${pod}/${container}`).values()]
     .map((own) => ({ own, isSuspect: suspects.length === 0 || suspects.includes(own[0]?.pod ?? "") }))
     .sort((one, other) => Number(other.isSuspect) - Number(one.isSuspect))
     .slice(0, limits.containers)
-    .flatMap(({ own, isSuspect }) => nearest(own, isSuspect ? limits.linesOfSuspect : limits.linesOfOther));
+    .flatMap(({ own, isSuspect }) => {
+      const first = own.filter((line) => sinceStart.has(line)).slice(0, limits.linesOfSuspect);
+      const shown = new Set([...first, ...nearest(own, isSuspect ? limits.linesOfSuspect : limits.linesOfOther)]);
+      return own.filter((line) => shown.has(line));
+    });
   const entries = entriesOf({ lines, events: nearest(excerpt.events, limits.events) });
   return rowsOf(entries, measureFromMs, excerpt.containers).map((row) =>
     row.text.length > limits.lineLength ? { ...row, text: `${row.text.slice(0, limits.lineLength)}…` } : row,

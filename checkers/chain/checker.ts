@@ -76,6 +76,7 @@ export const chain: BuiltInChecker<ChainObservations | null> = {
     "silent-validator": {
       description: "A validator stopped taking part.",
       property: "participation",
+      isOfMember: true,
       sharesName: true,
       needsHealthyCluster: true,
     },

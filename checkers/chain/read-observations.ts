@@ -73,6 +73,10 @@ const watchSummarySchema = z.strictObject({
   pruningMembers: z.array(z.int()).optional(),
   /** The validator that each member reported to be, by ordinal. Older recorders omit it, and write no `chain_validators`. */
   identities: z.record(z.string(), z.string()).optional(),
+  /** The members that reported another validator at the end, and the time at which each first did. */
+  identityChanges: z
+    .array(z.strictObject({ member: z.int(), from: z.string(), to: z.string(), atMs: z.number() }))
+    .optional(),
   /** The last error of a member that never reported its validator. */
   identityProblem: z.string().optional(),
   /** The first error from reading the validators of a block. */

@@ -51,6 +51,8 @@ export interface BuiltInViolationKind extends Omit<ViolationKind, "metric"> {
   readonly needsHealthyCluster?: true;
   /** Although it needs a healthy cluster, this violation causes others, so the verdict lists it before them. */
   readonly isCause?: true;
+  /** This violation concerns single members even if it names no pod, so the verdict lists it before those of the network. */
+  readonly isOfMember?: true;
 }
 
 /** A checker in the registry. Only built-in checkers use the members that {@link CheckerDefinition} lacks. */

@@ -10,7 +10,7 @@ export const damageSchema = z.strictObject({
   text: z.string(),
   /** The exit code and the repetitions of a crash. */
   detail: z.string().optional(),
-  /** The pod that crashed or logged first. */
+  /** The pod that crashed or logged first, or the only pod that a violation names. */
   pod: z.string().optional(),
   /** The violation in `checkers`: the name of its checker, and its position in that checker's list. */
   violation: z.strictObject({ checker: z.string(), index: z.int().min(0) }).optional(),

@@ -79,7 +79,7 @@ describe.skipIf(!cluster.available)("blockchains defined in an experiment file",
     const { experiment, run: id, objectives } = outcome.summary;
     expect(objectives.filter(({ met }) => !met)).toMatchObject([{ metric: "forked_heights", implied: true }]);
     const report = await readFile(join(folder, "results", experiment, id, "report.html"), "utf8");
-    expect(report).toMatch(/he run failed because the chain forked at (or before )?height \d+\./);
+    expect(report).toMatch(/he run failed because the chain forked at (or before )?height \d+[.,]/);
     expect(report).toContain("The final blocks of each branch");
     const query =
       "SELECT max(hashes)::INT AS most FROM (SELECT count(DISTINCT hash) AS hashes FROM chain_blocks GROUP BY height)";

@@ -24,7 +24,7 @@ export function timelineSection({ experiment, run }: Summary, excerpt: Excerpt):
   const coverage =
     lines === null
       ? html`The run has no member logs. ${missingLogsFix}`
-      : html`This view has ${formatCount(shown)} of the ${plural(lines.length, "log line")} within ${formatMs(defaultWindowMs)}. To print all of them, run <code class="quoted">${logsCommand(`${experiment}/${run}`, { ...anchor, pod: undefined })}</code>.`;
+      : html`This view has ${formatCount(shown)} of the ${plural(lines.length, "log line")} within ${formatMs(defaultWindowMs)}${anchor.startMs === undefined ? "" : ` or from the last start of ${anchor.pod}`}. To print ${anchor.pod === undefined ? "all of them" : `all lines of ${anchor.pod}`}, run <code class="quoted">${logsCommand(`${experiment}/${run}`, anchor)}</code>.`;
   const content = html`<p>Around ${anchor.title}, at ${formatOffset(anchor.atMs)}. Times count from the start of the measure phase.</p>
 ${rows.length === 0 ? emptyHtml : html`<ol class="timeline">\n${rows.map(rowItem)}</ol>`}
 <p class="note">${coverage} ${problems.join(" ")}</p>

@@ -78,9 +78,11 @@ function describeFork(run: ChainRun, blocks: FinalBlocks, forked: readonly numbe
     ]);
   const range =
     forked.length > 1 ? `; ${terms.finalBlocks} differ at ${forked.length} ${terms.height}s, up to ${highest}` : "";
+  const [fewer, more] = branches.toSorted((one, other) => one.places.length - other.places.length);
+  const hasMinority = branches.length === 2 && fewer !== undefined && fewer.places.length < (more?.places.length ?? 0);
   return {
     kind: "forked-chain",
-    cause,
+    cause: hasMinority ? `${cause}, with ${names[branches.indexOf(fewer)]} in the minority` : cause,
     text: `${cause}, seen at ${formatRunTime(run, seenAtMs)}: ${sides.join(", but ")}${range}${originClause(run, branches, seenAtMs)}`,
     atMs: Math.round(seenAtMs - run.measureFromMs),
     proof: { caption: `The ${terms.finalBlocks} of each branch`, heads: [terms.height, ...names], rows },

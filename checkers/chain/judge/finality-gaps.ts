@@ -16,6 +16,8 @@ export interface FinalityGap {
   /** Infinity for a permanent halt. */
   readonly toMs: number;
   readonly isHalt: boolean;
+  /** A longer gap is a halt. */
+  readonly limitMs: number;
   /** True if no final block ended the gap. */
   readonly isOpen: boolean;
 }
@@ -44,7 +46,7 @@ export function finalityGapsOf(run: ChainRun, haltedUntilMs: number | undefined)
   const usualMs = Math.min(usualInterval(gaps.map(lengthOf)), usualInterval(finals.intervalsMs));
   const factor = run.settings.depth > 0 ? unusualGapFactors.byDepth : unusualGapFactors.usual;
   const limitMs = Math.max(shortestHaltMs, factor * usualMs);
-  return gaps.map((gap) => ({ ...gap, isHalt: gap.toMs === never || lengthOf(gap) > limitMs }));
+  return gaps.map((gap) => ({ ...gap, limitMs, isHalt: gap.toMs === never || lengthOf(gap) > limitMs }));
 }
 
 /** Describes the halts for the timeline. */
@@ -62,6 +64,27 @@ export const lengthOf = ({ fromMs, toMs }: Pick<FinalityGap, "fromMs" | "toMs">)
 export const longestOf = (gaps: readonly FinalityGap[]): FinalityGap | undefined =>
   gaps.reduce((longest, gap) => (longest && lengthOf(longest) >= lengthOf(gap) ? longest : gap), gaps[0]);
 
+/** Returns the start of the first fault after the end of the given one, or infinity. */
+const nextStartMs = ({ faults }: ChainRun, fault: FaultEvidence): number =>
+  Math.min(
+    ...faults.flatMap((other) => startOfFault(other) ?? []).filter((atMs) => atMs > (endOfFault(fault) ?? never)),
+  );
+
+/**
+ * A gap can reach from one fault into a later one, because it starts at the last block. It belongs to the fault with the
+ * longest part of it, and to each fault whose part is a halt by itself.
+ */
+function isCausedBy(run: ChainRun, gap: FinalityGap, fault: FaultEvidence): boolean {
+  const partOf = (one: FaultEvidence): number =>
+    Math.min(gap.toMs, nextStartMs(run, one)) - Math.max(gap.fromMs, startOfFault(one) ?? never);
+  const precedes = (one: FaultEvidence, other: FaultEvidence) =>
+    (endOfFault(one) ?? never) < (startOfFault(other) ?? 0);
+  const rivals = run.faults.filter(
+    (other) => precedes(fault, other) || (precedes(other, fault) && gap.fromMs <= (endOfFault(other) ?? 0)),
+  );
+  return partOf(fault) > gap.limitMs || rivals.every((other) => partOf(other) <= partOf(fault));
+}
+
 /**
  * Measures the gaps that overlap a fault. A gap that starts just after the fault also counts, because a block may have been
  * under way, unless the gap reaches into a later fault.
@@ -73,9 +96,12 @@ export function finalityDuring(
 ): FaultFinality | undefined {
   const startMs = startOfFault(fault) ?? never;
   const endMs = endOfFault(fault) ?? never;
-  const nextMs = Math.min(...run.faults.flatMap((other) => startOfFault(other) ?? []).filter((atMs) => atMs > endMs));
+  const nextMs = nextStartMs(run, fault);
   const isAftermath = ({ fromMs, toMs }: FinalityGap) => fromMs < endMs + limits.minInterruptionMs && toMs <= nextMs;
-  const own = gaps.filter((gap) => gap.toMs > startMs && (gap.fromMs <= endMs || isAftermath(gap)));
+  const own = gaps.filter(
+    (gap) =>
+      gap.toMs > startMs && (gap.fromMs <= endMs || isAftermath(gap)) && (!gap.isHalt || isCausedBy(run, gap, fault)),
+  );
   const longest = longestOf(own);
   if (longest === undefined) return undefined;
   const gapMs = (longest.toMs === never ? run.all.endMs : longest.toMs) - longest.fromMs;

@@ -35,6 +35,7 @@ import { judgeRetention } from "./retention.ts";
 import { findRewind, type Rewind } from "./rewind.ts";
 import { type ChainFindings, type ChainRun, emptyFindings, fixes } from "./run.ts";
 import { weightsDueAt } from "./set-changes.ts";
+import { identityWarnings, withSuspects } from "./suspects.ts";
 import { TransactionLookup } from "./transaction-lookup.ts";
 import { judgeTransactions, reportReversals } from "./transactions.ts";
 import { describeByzantineShare, judgeTwins } from "./twins.ts";
@@ -126,7 +127,7 @@ export function judge(analyzed: JudgeInput, settings: ChainRun["settings"]): Bui
   const quorumGapMs = longestQuorumGapMs(run, weightsAt, finality?.quorumRule);
   if (quorumGapMs !== undefined) findings.metrics.quorum_gap = quorumGapMs;
 
-  const violations = findings.violations.map((one) =>
+  const violations = withSuspects(run, findings).map((one) =>
     one.kind === "changed-final-block" ? { ...one, text: [one.text, ...reversals].join("; ") } : one,
   );
   const text = [coverage, ...(isForked ? [] : share), ...stall, ...drops, ...reorgs, ...reversals].join("; ");
@@ -139,7 +140,7 @@ export function judge(analyzed: JudgeInput, settings: ChainRun["settings"]): Bui
     text,
     coverage: `${coverage}.`,
     notes: [...findings.notes, ...drops],
-    warnings: lateFaultWarnings(run),
+    warnings: [...identityWarnings(run), ...lateFaultWarnings(run)],
     samples: lookup.samples,
     halts: haltPeriodsOf(run, gaps),
     amend: (summary) => withChainFields(summary, run, gaps, findings, experiment),

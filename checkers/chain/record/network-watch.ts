@@ -102,6 +102,7 @@ export class NetworkWatch {
       await sleepUntil(clock, atUs);
       atUs = clock.nowUs() + this.intervalUs;
       await member.poll();
+      void this.#validators?.checkIdentity(member.endpoint, member.state === "ok", clock.nowUs());
       if (member.state === "ok") await this.#validators?.identify(member.endpoint);
       if (member.state === "ok" && !isExempt(member.endpoint))
         void this.#validators?.sets?.follow(member.endpoint, member.final);

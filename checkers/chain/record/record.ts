@@ -169,6 +169,9 @@ class ChainRecorder implements BuiltInRecorder {
       ...(hasPruned.length > 0 && !isLog && !this.#settings.isArchive && { pruningMembers: hasPruned }),
       identityProblem: this.#validators?.identityProblems.values().next().value,
       identities: this.#validators?.identities ?? {},
+      ...(this.#validators?.identityChanges.size && {
+        identityChanges: [...this.#validators.identityChanges.values()],
+      }),
       ...(this.#validators?.problem !== undefined && { validatorProblem: this.#validators.problem }),
       ...(sets && {
         validatorSets: {

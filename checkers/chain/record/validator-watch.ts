@@ -4,11 +4,14 @@ import type { Endpoint } from "../../../schema/run/spec.ts";
 import type { Block, BlockValidators } from "../../../workloads/core/connector.ts";
 import { normalizeHex } from "../../../workloads/core/hex.ts";
 import type { PresetBlockReader } from "../../../workloads/core/whole-answers.ts";
+import type { WatchSummary } from "../read-observations.ts";
 import { ValidatorSetWatch } from "../validator-sets.ts";
 import type { ChainLog } from "./observation-log.ts";
 
 /** The number of times that a member is asked for its validator. */
 const maxIdentityAttempts = 5;
+/** A restart can fall between two polls, so a member that always answers is also asked again at this interval. */
+const identityIntervalUs = 10_000_000;
 
 type BlockId = { readonly height: number; readonly hash: string };
 
@@ -16,6 +19,8 @@ type BlockId = { readonly height: number; readonly hash: string };
 export class ValidatorWatch {
   /** The validator of each member, by ordinal. */
   readonly identities: Record<string, string> = {};
+  /** The members that last reported another validator than at first, by ordinal. */
+  readonly identityChanges = new Map<number, NonNullable<WatchSummary["identityChanges"]>[number]>();
   /** The last error of each member that has not reported its validator, by ordinal. */
   readonly identityProblems = new Map<number, string>();
   /** The first error from reading the validators of a block. */
@@ -26,6 +31,7 @@ export class ValidatorWatch {
   readonly #reader: PresetBlockReader;
   readonly #blocks = new Map<string, { readonly atUs: number; readonly signers: readonly string[] }>();
   readonly #identityAttempts = new Map<number, number>();
+  readonly #identityDueUs = new Map<number, number>();
   /** Most blocks have the same signers, so equal lists are shared. */
   readonly #lists = new Map<string, readonly string[]>();
 
@@ -75,5 +81,20 @@ export class ValidatorWatch {
     } catch (error) {
       this.identityProblems.set(member.ordinal, `${member.pod}: ${messageOf(error).slice(0, 300)}`);
     }
+  }
+
+  /** Asks a known member for its validator again, as soon as it answers after an outage, and at an interval. */
+  async checkIdentity(endpoint: Endpoint, answers: boolean, nowUs: number): Promise<void> {
+    const { ordinal: member } = endpoint;
+    const from = this.identities[member];
+    if (!answers) this.#identityDueUs.delete(member);
+    if (!answers || nowUs < (this.#identityDueUs.get(member) ?? 0)) return;
+    this.#identityDueUs.set(member, nowUs + identityIntervalUs);
+    if (from === undefined) return;
+    // A failed request shows no change, and the polls report whether the member answers.
+    const to = normalizeHex((await this.#reader.validator?.(endpoint).catch(() => "")) ?? "");
+    if (to === from) this.identityChanges.delete(member);
+    else if (to !== "" && to !== this.identityChanges.get(member)?.to)
+      this.identityChanges.set(member, { member, from, to, atMs: nowUs / 1000 });
   }
 }

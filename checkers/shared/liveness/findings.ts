@@ -5,9 +5,10 @@ import { haltingStolenShare, wasShortOfCpu } from "../../../analysis/checks/cpu-
 import { hasCrashDuring } from "../../../analysis/damage/crashes.ts";
 import type { MeasuredRun } from "../../../analysis/measured-run.ts";
 import { formatCount, formatMs, formatNames, formatRatio, plural } from "../../../analysis/report/format.ts";
+import { chanceOfDecline } from "./chance.ts";
 import { limits, never } from "./limits.ts";
 import { bySeverity } from "./rule.ts";
-import { type Counts, type Finding, type Judged, type Subject, totalOf } from "./subject.ts";
+import { type Counts, type Finding, type Judged, type Subject, totalOf, type WorkEvent } from "./subject.ts";
 import type { Timeline } from "./timeline.ts";
 
 /** The result for one property. */
@@ -69,27 +70,38 @@ export function reportOutcomes(
   others.delete(subject.name);
   if (member !== undefined) others.delete(member.subject.name);
   const fallback = ["gap", "late"].includes(finding.kind) ? "increase `recover`" : `waive \`${subject.property}\``;
+  const advice = `if that is normal, ${subject.settings?.[finding.kind] ?? fallback}`;
   const text = [
     `${violation.cause === undefined ? "" : `${violation.cause}: `}${clause}${comparison}`,
     ...(member === undefined ? [] : [`overall, ${describe(subject, finding, timeline)[0]}`]),
     ...(others.size === 0 || violation.cause !== undefined ? [] : [`also affected: ${formatNames([...others])}`]),
-    `if that is normal, ${subject.settings?.[finding.kind] ?? fallback}`,
+    advice,
   ].join("; ");
   const uncertaintyMs = "usualMs" in finding ? (finding.usualMs ?? 0) : 0;
-  return reportDamage(run, { cause: clause, ...violation, text, uncertaintyMs }, finding.fromMs, finding.toMs);
+  return reportDamage(run, { cause: clause, ...violation, text, advice, uncertaintyMs }, finding.fromMs, finding.toMs);
 }
 
 type Damaged = Exclude<Judged, { state: "held" }>;
 const damagedAmong = (outcomes: readonly Judged[]): Damaged[] => outcomes.filter((one) => one.state !== "held");
 
-/** Returns the outcome of the only damaged member, if that member accounts for most failures of the whole network. */
+/** Returns the outcome of the member that accounts for most failures of the whole network. */
 function soleMemberAtFault({ subject, finding }: Damaged, outcomes: readonly Judged[]): Damaged | undefined {
-  const members = damagedAmong(outcomes).filter((one) => one.subject.member !== undefined);
-  const isSole = new Set(members.map((one) => one.subject.member)).size === 1;
-  if (!isSole || subject.member !== undefined || finding.kind !== "share") return undefined;
-  const failuresOf = ({ events }: Subject) => totalOf(events.filter(({ dueMs }) => dueMs >= finding.fromMs)).bad;
-  const leastFailures = limits.keptShare * failuresOf(subject);
-  return members.find((one) => one.state === "violated" && failuresOf(one.subject) >= leastFailures);
+  if (subject.member !== undefined || finding.kind !== "share") return undefined;
+  const parts = outcomes.filter((one) => one.subject.member !== undefined);
+  const byMember = Map.groupBy(parts, (one) => one.subject.member);
+  const events = new Map([...byMember.values()].map((own) => [own, own.flatMap((one) => one.subject.events)]));
+  return damagedAmong(soleSourceOfFailures(events, finding.fromMs)?.source ?? []).sort(bySeverity)[0];
+}
+
+/** Returns the source that has most of the failures since a time, and clearly fails more often than the others. */
+export function soleSourceOfFailures<Source>(events: ReadonlyMap<Source, readonly WorkEvent[]>, sinceMs: number) {
+  const [worst, ...rest] = [...events]
+    .map(([source, own]) => ({ source, counts: totalOf(own.filter(({ dueMs }) => dueMs >= sinceMs)) }))
+    .sort((one, other) => other.counts.bad - one.counts.bad);
+  if (worst === undefined) return undefined;
+  const others = totalOf(rest.map(({ counts }) => counts));
+  const hasMost = worst.counts.bad >= limits.keptShare * (worst.counts.bad + others.bad);
+  return hasMost && chanceOfDecline(others, worst.counts) < limits.proofLevel ? worst : undefined;
 }
 
 /** A finding that covers a shorter time says nothing about how long something lasted. */
@@ -118,19 +130,19 @@ export const formatShare = ({ good, bad }: Counts): string =>
 function describe(subject: Subject, finding: Finding, timeline: Timeline): [string, string] {
   const { name, absence, goodEvents = "were good", expectedShare, recoverMs = never } = subject;
   const lasted = formatMs(finding.toMs - finding.fromMs);
-  const followsFaults = finding.fromMs <= timeline.faultsToMs + limits.minInterruptionMs;
+  const afterFaults = finding.fromMs <= timeline.faultsToMs + limits.minInterruptionMs ? " after the last fault" : "";
   const usualGap = (ms: number | undefined) => (ms ? `, against ${formatMs(ms)} at the start` : "");
   switch (finding.kind) {
     case "unseen":
       return [`${absence} at the end of the run`, ""];
     case "gap":
       if (isInstant(finding)) return [`${absence} at the end of the run`, ""];
-      return [`${absence} for ${lasted}${followsFaults ? " after the last fault" : ""}`, usualGap(finding.usualMs)];
+      return [`${absence} for ${lasted}${afterFaults}`, usualGap(finding.usualMs)];
     case "late":
       return [`${absence} for ${lasted} after the last fault`, `, and \`recover\` allows ${formatMs(recoverMs)}`];
     case "interruptions":
       return [
-        `${name} stopped ${plural(finding.count, "time")} in ${lasted} without a fault`,
+        `${name} stopped ${plural(finding.count, "time")} in ${lasted}${afterFaults}`,
         `, for up to ${formatMs(finding.longestMs)}${usualGap(finding.usualMs)}`,
       ];
     case "lag":

@@ -77,7 +77,7 @@ export interface SimulatedChain {
   operatedPods?: readonly string[];
   hidesIdentities?: true;
   /** Overrides the validator that a member reports. The request fails if this returns undefined. */
-  identityOf?(member: number): string | undefined;
+  identityOf?(member: number, ms: number): string | undefined;
   idOf?(sentMs: number): string;
   /** Returns the heights of the blocks that contain a transaction. */
   inclusionHeights(id: string, sentMs: number): number[];
@@ -220,7 +220,10 @@ export async function judgeSimulated(chain: SimulatedChain, seed = 1) {
       };
     },
     ...(!chain.hidesIdentities && { validator: async ({ ordinal, twin = ordinal }) => `v${Math.min(ordinal, twin)}` }),
-    ...(identityOf && { validator: async ({ ordinal }) => identityOf(ordinal) ?? Promise.reject(new Error("no key")) }),
+    ...(identityOf && {
+      validator: async ({ ordinal }) =>
+        identityOf(ordinal, clock.nowUs() / 1000) ?? Promise.reject(new Error("no key")),
+    }),
   };
   const spec = specOf(chain.members, chain.reportsFinal ? 0 : chain.depth, chain.twins);
   for (const pod of chain.groupPods ?? [])

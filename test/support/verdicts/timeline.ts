@@ -203,8 +203,9 @@ function withSilence({ design, members, silence }: Network, outages: readonly Ou
           kept: 0,
           hasNewKey: true,
         };
-  // Halts would make lighter damage severe.
-  return damage.subject !== "votes" && damage.kept < 0.5 ? { ...damage, missedTurnMs: silence.missedTurnMs } : damage;
+  // Halts would make lighter damage severe, and would use up the interruptions of periodic damage in a single turn.
+  const causesHalts = damage.subject !== "votes" && damage.kept < 0.5 && damage.pattern !== "periodic";
+  return causesHalts ? { ...damage, missedTurnMs: silence.missedTurnMs } : damage;
 }
 
 function canHave(network: Network, kind: DefectKind): boolean {

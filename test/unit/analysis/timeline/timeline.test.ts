@@ -82,6 +82,24 @@ test("only a run that did not pass has an excerpt and next steps", async () => {
   expect(await readExcerpt(folder, { ...summary, verdict: "pass" })).toBeNull();
 });
 
+test("the suggested command and the reports begin at the last start of the container that crashed", async () => {
+  const noise = Array.from({ length: 50 }, (_, index) => lineAt(25_000 + index, "noise"));
+  const analysis = await analyseCrashedRun(
+    [exitAt(3_500, 0, "Completed"), exitAt(31_000), exitAt(35_000)],
+    [lineAt(-1_000, "old key"), lineAt(4_000, "new key"), ...noise, lineAt(30_000, "panic: wrong key")],
+  );
+  const { folder } = analysis.data;
+  const summary = { ...analysis.summary, damage: analysis.summary.damage?.slice(1) };
+  const command = "orrery logs kv/run-1 --from 1s --to 40s --member kv-1";
+  expect(nextSteps(summary, folder, join(folder, "../.."))[0]).toBe(`Logs: ${command} --results .`);
+  const files = await writeReports(folder, { ...analysis, summary });
+  for (const file of [files.markdown, files.html]) {
+    const report = await readFile(file, "utf8");
+    expect(report).toMatch(/new key.*panic: wrong key.*--from 1s --to 40s --member kv-1/s);
+    expect(report).not.toContain("old key");
+  }
+});
+
 test("the reports show the start of a long dump as inert text, and link to the captures", async () => {
   const dump = Array.from({ length: 5_000 }, (_, index) => lineAt(1_000, `frame ${index}.`));
   const panic = lineAt(1_000, "panic: <img src=x> [a](b)\u001b[2J\n```\n]]>");

@@ -80,6 +80,21 @@ describe("a halt", () => {
     expect(await gapsOf(crash([0], 3_000, 4_500))).toEqual([7]);
     expect(await gapsOf(crash([0], 3_000, 4_500), crash([1, 2], 5_500, 11_000))).toEqual([1, 7]);
   });
+
+  test.each([
+    ["the later fault if its last block preceded the end of the earlier one", 5_400, 5_500, 11_000, [false, true]],
+    ["the earlier fault if the later one started shortly before its end", 10_000, 11_500, 13_000, [true, false]],
+  ])("belongs only to %s", async (_, firstEndMs, secondStartMs, secondEndMs, expected) => {
+    const faults = [crash([0], 3_000, firstEndMs), crash([1, 2], secondStartMs, secondEndMs)];
+    const { summary } = await judged({ heightAt: haltedBetween(5_000, 11_000), faults });
+    expect(summary.faults.map(({ finality }) => finality?.halt !== undefined)).toEqual(expected);
+  });
+
+  test("belongs to two faults if it lasted through both", async () => {
+    const faults = [crash([0, 1], 1_200, 7_000), crash([2, 3], 7_500, 13_500)];
+    const { summary } = await judged({ heightAt: haltedBetween(1_000, 13_000), faults });
+    expect(summary.faults.map(({ finality }) => finality?.halt !== undefined)).toEqual([true, true]);
+  });
 });
 
 describe("a fault that the conductor started at its height", () => {

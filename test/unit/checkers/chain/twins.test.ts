@@ -189,7 +189,7 @@ describe("the verdict of a run with twins", () => {
       2,
     );
     expect(violations.map(({ cause }) => cause)).toEqual([
-      "the chain forked at height 11",
+      "the chain forked at height 11, with member-3 in the minority",
       "member-3 replaced its final block at height 11 after the partition healed",
     ]);
     expect(texts.agreement).toContain(
