@@ -46,9 +46,8 @@ function lineOf(judged: JudgedCase): string {
 }
 
 test("the cheapest case of each kind gets its recorded verdict, property states and simulated wait, and true figures", async () => {
-  const cheapestFirst = drawCases(1, { sound: 1_000, damaged: 1_000, unsafe: 500, busy: 100, outage: 100 }).cases.sort(
-    (one, other) => costOf(one) - costOf(other),
-  );
+  const quotas = { sound: 1_000, damaged: 1_000, unsafe: 500, diverged: 30, busy: 100, outage: 100 };
+  const cheapestFirst = drawCases(1, quotas).cases.sort((one, other) => costOf(one) - costOf(other));
   const byKind = Map.groupBy(cheapestFirst, kindOf);
   const judged = await judgeAll([...byKind.keys()].sort().flatMap((kind) => byKind.get(kind)?.[0] ?? []));
   expect(errorsIn(judged)).toEqual([]);

@@ -30,7 +30,7 @@ describe("the headline of a violation", () => {
     const memberAt = (ms: number) => (ms / 100) % 4;
     const fails = (ms: number) => ms > 15_000 && (broken.includes(memberAt(ms)) || failsElsewhere(ms));
     const events = timesUntil(65_000).map((ms) => (fails(ms) ? failedEvent(ms) : doneEvent(ms)));
-    const members = broken.map((member) => ({
+    const members = [0, 1, 2, 3].map((member) => ({
       member,
       name: `pay at member-${member}`,
       absence: `no pay succeeded at member-${member}`,
