@@ -64,7 +64,9 @@ export async function collect(
     reporter.warn(`cannot find the source lines of the connector's exceptions: ${messageOf(error)}`);
   });
   if (connectorLocations !== undefined) {
-    await writeAtomically(join(folder, "environment.json"), jsonText({ ...environment, connectorLocations }));
+    const located = Buffer.from(jsonText({ ...environment, connectorLocations }));
+    const stored = await filter.file("environment.json", located);
+    if (stored !== undefined) await writeAtomically(join(folder, "environment.json"), stored.toString());
   }
   return { folder, filter };
 }
