@@ -63,6 +63,8 @@ export interface CompleteRun extends MeasuredRun {
   readonly metrics: Readonly<Record<string, number>>;
   /** The metrics that were too bad to be measured, such as a failover that never completed. */
   readonly unbounded: readonly string[];
+  /** The metrics without a value because the run had nothing to measure, such as `lost_writes` without a write. */
+  readonly unmeasured: readonly string[];
   /** The noise floor of each metric, in the metric's unit. See metrics/noise.ts. */
   readonly noise: Readonly<Record<string, number>>;
 }

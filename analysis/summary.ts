@@ -33,7 +33,7 @@ import { shownSlowdownOf } from "./metrics/pace.ts";
 import { minorityPartitionsOf } from "./metrics/partitioned-writes.ts";
 import { explainedPodChanges, imagesDuringRun, impliedRestartObjectives } from "./metrics/pod-changes.ts";
 import { rowsScheduledFrom } from "./metrics/rows.ts";
-import { computeMetrics, type Metrics, splitUnboundedMetrics } from "./metrics/run-metrics.ts";
+import { computeMetrics, type Metrics } from "./metrics/run-metrics.ts";
 import { failingOperations, impliedSuccessObjectives } from "./metrics/success.ts";
 import { referenceOf } from "./metrics/system-metrics.ts";
 import { judgeObjectives, mayNeedFault } from "./objectives.ts";
@@ -124,7 +124,7 @@ async function measureRun(data: RunData): Promise<CompleteRun | null> {
   const whole = {
     ...measured,
     checked,
-    ...splitUnboundedMetrics(computeMetrics(measured, checked)),
+    ...computeMetrics(measured, checked),
     noise: noiseFloors(measured),
   };
   return withoutAdviceOnConsequences(whole, damageOf(whole, evaluateAllObjectives(experiment.objectives, whole)));

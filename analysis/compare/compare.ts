@@ -70,7 +70,7 @@ export function compareRuns(
     });
     return invalidComparison(baseline, candidate, [...(options.leftOut ?? []), ...left]);
   }
-  const samples = samplesOf(baseline, candidate, options);
+  const samples = samplesOf(countingUnmeasured(baseline, runs), countingUnmeasured(candidate, runs), options);
   const byDefinition = Map.groupBy(samples, ({ metric }) => mixedDefinitionReason(metric, runs));
   const comparable = byDefinition.get(undefined) ?? [];
   const { metrics, tests } = compareSamples(comparable, settings);
@@ -199,12 +199,35 @@ export function requireComparable(runs: readonly RunRecord[], allow: readonly st
   if (problems.length > 0) throw new InputError(problems);
 }
 
+/**
+ * Gives the runs that had nothing to measure the flawless value of each correctness metric that shows a violation in any run.
+ * The metric would otherwise not be judged, and the comparison could pass despite that violation.
+ */
+function countingUnmeasured(side: ComparisonSide, all: readonly RunRecord[]): ComparisonSide {
+  if (side.runs.every(({ unmeasured }) => unmeasured === undefined)) return side;
+  const violated = comparisonRulesOf(all, []).flatMap(({ metric, flawless }) =>
+    flawless !== undefined && all.some(({ values }) => metric in values && values[metric] !== flawless)
+      ? [[metric, flawless] as const]
+      : [],
+  );
+  const runs = side.runs.map((run) => {
+    const assumed = violated.filter(([metric]) => run.unmeasured?.includes(metric));
+    return { ...run, values: { ...run.values, ...Object.fromEntries(assumed) } };
+  });
+  return { ...side, runs };
+}
+
 function samplesOf(baseline: ComparisonSide, candidate: ComparisonSide, options: CompareOptions): MetricSample[] {
   const runs = [...baseline.runs, ...candidate.runs];
   const measures = comparisonRulesOf(runs, options.thresholds ?? []);
   const isRequested = (metric: string): boolean =>
     options.metrics?.some((pattern) => matchesPattern(pattern, metric)) ?? false;
-  const unknown = [...(options.metrics ?? []), ...(options.thresholds ?? []).map(({ pattern }) => pattern)].filter(
+  // A threshold does not ask for its metric, so the runs may have had nothing to measure.
+  const unmeasured = runs.flatMap((run) => run.unmeasured ?? []);
+  const thresholds = (options.thresholds ?? [])
+    .map(({ pattern }) => pattern)
+    .filter((pattern) => !unmeasured.some((metric) => matchesPattern(pattern, metric)));
+  const unknown = [...(options.metrics ?? []), ...thresholds].filter(
     (pattern) => !measures.some(({ metric }) => matchesPattern(pattern, metric)),
   );
   if (unknown.length > 0 || measures.length === 0) {
@@ -223,7 +246,7 @@ function samplesOf(baseline: ComparisonSide, candidate: ComparisonSide, options:
   return measures.flatMap((measure): MetricSample[] => {
     const without = runs.filter(({ values }) => values[measure.metric] === undefined);
     const missing = without.length;
-    // A pattern may match a member that had nothing to measure, such as a leader that acknowledged every write.
+    // A pattern may match a run or a member that had nothing to measure, such as a leader that acknowledged every write.
     const isExcused =
       !options.metrics?.includes(measure.metric) && without.every((run) => hasNoSamples(measure.metric, run));
     if (missing > 0 && isRequested(measure.metric) && !isExcused) {

@@ -178,10 +178,10 @@ export function lackOfOperations(metric: string, runs: readonly RunRecord[]): Me
   return fewest < needed ? { needed, fewest } : undefined;
 }
 
-/** Returns true if a metric of one member has no value in a run because the member had nothing to measure. */
+/** Returns true if a metric has no value in a run because the run, or the metric's member, had nothing to measure. */
 export function hasNoSamples(metric: string, run: RunRecord): boolean {
   const { subject, member } = parseComparedMetric(metric, [run]) ?? {};
-  return run.operations[`${subject}.${member}`] === 0;
+  return run.unmeasured?.includes(metric) === true || run.operations[`${subject}.${member}`] === 0;
 }
 
 /** Explains how an earlier version defined a metric, if some runs have its value from that version and others do not. */

@@ -34,6 +34,7 @@ export function toLoadedRun({ data, completeRun, summary: judged, recomputed: su
     run: summary.run,
     started: summary.started,
     values: valuesOf(completeRun),
+    ...(completeRun?.unmeasured[0] !== undefined && { unmeasured: [...completeRun.unmeasured] }),
     operations: {
       ...Object.fromEntries(operations.map(([name, { count }]) => [name, count])),
       ...Object.assign({}, ...(completeRun?.checked ?? []).map(({ judgement }) => judgement.samples)),

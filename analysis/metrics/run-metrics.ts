@@ -17,7 +17,7 @@ import { systemMetricValues } from "./system-metrics.ts";
 export type Metrics = Readonly<Record<string, number>>;
 
 /** Splits metrics into those with a finite value and the names of those that are infinite. */
-export function splitUnboundedMetrics(found: Metrics): Pick<CompleteRun, "metrics" | "unbounded"> {
+function splitUnboundedMetrics(found: Metrics): Pick<CompleteRun, "metrics" | "unbounded"> {
   const entries = Object.entries(found);
   return {
     metrics: Object.fromEntries(entries.filter(([, value]) => value !== Number.POSITIVE_INFINITY)),
@@ -26,6 +26,7 @@ export function splitUnboundedMetrics(found: Metrics): Pick<CompleteRun, "metric
 }
 
 type CheckedRun = MeasuredRun & Pick<CompleteRun, "checked">;
+type ComputedMetrics = Pick<CompleteRun, "metrics" | "unbounded" | "unmeasured">;
 
 interface RunMetric {
   /** Returns the value, Infinity if it was too bad to be measured, or a text that explains why there is no value. */
@@ -105,7 +106,7 @@ function checkerExplanation(name: string, { checked, experiment }: CheckedRun): 
  * bad to be measured. For example, failed operations rank last, so a latency percentile that falls among them is
  * infinite.
  */
-export function computeMetrics(run: MeasuredRun, checked: CompleteRun["checked"]): Metrics {
+export function computeMetrics(run: MeasuredRun, checked: CompleteRun["checked"]): ComputedMetrics {
   const { spec, totals, measureFromMs: fromMs } = run;
   const metrics: Record<string, number> = {};
   const toMs = fromMs + spec.phases.measureMs;
@@ -142,15 +143,21 @@ export function computeMetrics(run: MeasuredRun, checked: CompleteRun["checked"]
     ...stageMetrics(run),
     ...Object.fromEntries(run.logged.flatMap(({ log, count, problem }) => (problem ? [] : [[logMetric(log), count]]))),
   };
-  return withoutDefaults({ ...run, checked }, found);
+  const defaults = defaultsIn({ ...run, checked }, found);
+  return {
+    ...splitUnboundedMetrics(
+      Object.fromEntries(Object.entries<number>(found).filter(([name]) => !defaults.includes(name))),
+    ),
+    unmeasured: paceRatio === undefined ? [...defaults, "pace_ratio"] : defaults,
+  };
 }
 
-/** Removes each metric that has its best value, 0 or a ratio of 1, only because the run had nothing to measure. */
-function withoutDefaults(run: CheckedRun, metrics: Metrics): Metrics {
+/** Names each metric that has its best value, 0 or a ratio of 1, only because the run had nothing to measure. */
+function defaultsIn(run: CheckedRun, metrics: Metrics): string[] {
   const system = systemOf(run.experiment.network);
   const isDefault = (name: string, value: number): boolean =>
     value === (parseMetric(name, system)?.kind === "ratio" ? 1 : 0) && emptyMetricReason(name, run) !== undefined;
-  return Object.fromEntries(Object.entries(metrics).filter(([name, value]) => !isDefault(name, value)));
+  return Object.entries(metrics).flatMap(([name, value]) => (isDefault(name, value) ? name : []));
 }
 
 function latencyMetrics(name: string, operation: OperationTotals): Record<string, number> {

@@ -18,6 +18,8 @@ export const runRecordSchema = z.strictObject({
    * finished.
    */
   values: z.record(z.string(), z.number().nullable()),
+  /** The metrics for which the run had nothing to measure. Older records have the best value in `values` instead. */
+  unmeasured: z.array(z.string()).optional(),
   /**
    * The number of completed operations in the measure phase, by name. `writes` counts all write operations, and
    * `replication` counts the writes whose replication was tracked. `replication.<member>` counts those of other members.

@@ -2,8 +2,11 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
+import { compareRuns } from "../../../../analysis/compare/compare.ts";
+import { parseThreshold } from "../../../../analysis/compare/metric-thresholds.ts";
 import { readRunRecord } from "../../../../analysis/compare/runs.ts";
 import { makeRunFolder, type RunOptions, truncateFile } from "../../../support/results/results.ts";
+import { durability } from "../../../support/results/run-edits.ts";
 
 const short: RunOptions = {
   run: "run-1",
@@ -52,5 +55,31 @@ describe("the record of a run", () => {
     const { record, against } = await recordOf({}, (folder) => truncateFile(folder, "workers/1/events.parquet"));
     expect(against).toEqual(["results-damaged"]);
     expect(record.values).toEqual({});
+  });
+});
+
+describe("a run that had nothing to measure for a metric", () => {
+  const unmeasuredRun = async () =>
+    (await recordOf({ editWorker: durability({ acknowledged: 0, keysChecked: 0 }) })).record;
+
+  test("does not hide the violation of another run", async () => {
+    const empty = await unmeasuredRun();
+    const { record: lossy } = await recordOf({ editWorker: durability({ lost: 1 }) });
+    const compare = (...runs: (typeof empty)[]) =>
+      compareRuns({ runs: [empty] }, { runs: runs.map((run, index) => ({ ...run, run: `candidate-${index}` })) });
+    expect(compare(lossy).outcome).toBe("regression");
+    expect(compare(empty, lossy).outcome).toBe("regression");
+    expect(compare(empty).metrics.map(({ metric }) => metric)).not.toContain("lost_writes");
+  });
+
+  test("can be compared with a pattern or a threshold that matches the metric, but not by that metric alone", async () => {
+    const empty = await unmeasuredRun();
+    const candidate = { runs: [{ ...empty, run: "candidate" }] };
+    // Earlier versions stored the best value in their baselines.
+    const released = { runs: [{ ...empty, values: { ...empty.values, lost_writes: 0 }, unmeasured: undefined }] };
+    const thresholds = [parseThreshold("lost_writes=2")];
+    expect(() => compareRuns(released, candidate, { metrics: ["*"] })).not.toThrow();
+    expect(() => compareRuns({ runs: [empty] }, candidate, { thresholds })).not.toThrow();
+    expect(() => compareRuns(released, candidate, { metrics: ["lost_writes"] })).toThrow(/no value/);
   });
 });
