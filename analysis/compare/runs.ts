@@ -6,6 +6,7 @@ import type { Summary } from "../../schema/results/summary.ts";
 import type { CompleteRun } from "../measured-run.ts";
 import { failingOperations } from "../metrics/success.ts";
 import { type Analysis, analyseRun } from "../summary.ts";
+import { isFailingProperty } from "../verdict.ts";
 import { experimentConditions, flatten } from "./conditions.ts";
 
 /** A run that has been loaded for a comparison. */
@@ -33,14 +34,14 @@ export function toLoadedRun({ data, completeRun, summary: judged, recomputed: su
     experiment: summary.experiment,
     run: summary.run,
     started: summary.started,
-    values: valuesOf(completeRun),
+    values: valuesOf(completeRun, summary),
     ...(completeRun?.unmeasured[0] !== undefined && { unmeasured: [...completeRun.unmeasured] }),
     operations: {
       ...Object.fromEntries(operations.map(([name, { count }]) => [name, count])),
       ...Object.assign({}, ...(completeRun?.checked ?? []).map(({ judgement }) => judgement.samples)),
     },
     failing: failingOperations(Object.keys(summary.operations), completeRun?.objectives ?? [], summary.metrics),
-    ...(judged.verdict === "fail" && violatedWithoutMetric(completeRun)),
+    ...(judged.verdict === "fail" && violatedWithoutMetric(completeRun, summary)),
     ...expressionsOf(completeRun),
     conditions: {
       ...(data.experiment === null ? {} : experimentConditions(data.experiment)),
@@ -61,10 +62,16 @@ export function toLoadedRun({ data, completeRun, summary: judged, recomputed: su
 }
 
 /** Returns the violated properties that have no metric, because a comparison of metrics would not detect them. */
-function violatedWithoutMetric(whole: CompleteRun | null): Pick<RunRecord, "violated"> {
-  const properties = (whole?.checked ?? [])
-    .flatMap(({ violations }) => violations)
-    .flatMap(({ isAllowed, rule, property }) => (isAllowed || rule.metric !== undefined ? [] : property));
+function violatedWithoutMetric(whole: CompleteRun | null, summary: Summary): Pick<RunRecord, "violated"> {
+  const found = (whole?.checked ?? []).flatMap(({ violations }) => violations);
+  // If redaction has removed the evidence for a violation, only the summary of the original files has it.
+  const redacted = (summary.properties ?? [])
+    .filter((one) => isFailingProperty(one) && !found.some(({ property }) => property === one.name))
+    .map(({ name }) => name);
+  const properties = [
+    ...found.flatMap(({ isAllowed, rule, property }) => (isAllowed || rule.metric !== undefined ? [] : property)),
+    ...redacted,
+  ];
   return properties.length === 0 ? {} : { violated: [...new Set(properties)] };
 }
 
@@ -77,9 +84,9 @@ function expressionsOf(whole: CompleteRun | null): Pick<RunRecord, "expressions"
   return better.length === 0 ? {} : { expressions: Object.fromEntries(better) };
 }
 
-/** Returns the metric values, with null for those that were too bad to be measured. */
-function valuesOf(whole: CompleteRun | null): RunRecord["values"] {
-  return { ...whole?.metrics, ...Object.fromEntries((whole?.unbounded ?? []).map((metric) => [metric, null])) };
+/** Returns the metric values of the run's original files, with null for those that were too bad to be measured. */
+function valuesOf(whole: CompleteRun | null, { metrics }: Summary): RunRecord["values"] {
+  return whole === null ? {} : { ...metrics, ...Object.fromEntries(whole.unbounded.map((metric) => [metric, null])) };
 }
 
 function environmentConditions({ target, environment }: Summary): Record<string, string> {

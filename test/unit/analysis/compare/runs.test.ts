@@ -1,10 +1,12 @@
-import { mkdtemp, rm } from "node:fs/promises";
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { compareRuns } from "../../../../analysis/compare/compare.ts";
 import { parseThreshold } from "../../../../analysis/compare/metric-thresholds.ts";
 import { readRunRecord } from "../../../../analysis/compare/runs.ts";
+import { originalSummaryFile } from "../../../../analysis/stored-summary.ts";
+import { analyseRun } from "../../../../analysis/summary.ts";
 import { makeRunFolder, type RunOptions, truncateFile } from "../../../support/results/results.ts";
 import { durability } from "../../../support/results/run-edits.ts";
 
@@ -55,6 +57,16 @@ describe("the record of a run", () => {
     const { record, against } = await recordOf({}, (folder) => truncateFile(folder, "workers/1/events.parquet"));
     expect(against).toEqual(["results-damaged"]);
     expect(record.values).toEqual({});
+  });
+
+  test("has the violations and the metrics of the original files if redaction has removed their evidence", async () => {
+    const { record } = await recordOf({}, async (folder) => {
+      const { summary } = await analyseRun(folder);
+      const properties = [{ name: "balances", checker: "bank", title: "Balances", state: "violated", text: "" }];
+      const original = { ...summary, verdict: "fail", properties, metrics: { ...summary.metrics, restarts: 1 } };
+      await writeFile(join(folder, originalSummaryFile), JSON.stringify(original));
+    });
+    expect(record).toMatchObject({ violated: ["balances"], values: { restarts: 1 } });
   });
 });
 
