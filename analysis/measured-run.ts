@@ -54,6 +54,8 @@ export interface MeasuredRun extends RunExecution {
   readonly effects: readonly (FaultEffect | null)[];
   /** The longest write halt, or undefined if there was none. */
   readonly halt: Halt | undefined;
+  /** All write halts, in chronological order. */
+  readonly writeHalts?: readonly Halt[];
 }
 
 /** A measured run with the checker outcomes and metrics that validity checks and objectives evaluate. */

@@ -26,7 +26,7 @@ import { faultEffects } from "./metrics/fault-effects.ts";
 import { percentilesMs } from "./metrics/histogram.ts";
 import { describeMemoryGrowth } from "./metrics/leaks.ts";
 import { linksSummary } from "./metrics/link-outcomes.ts";
-import { longestHalt } from "./metrics/longest-halt.ts";
+import { haltsOfWrites, longestHalt } from "./metrics/longest-halt.ts";
 import { operationTotals } from "./metrics/merge-workers.ts";
 import { noiseFloors } from "./metrics/noise.ts";
 import { shownSlowdownOf } from "./metrics/pace.ts";
@@ -134,16 +134,18 @@ async function measureRun(data: RunData): Promise<CompleteRun | null> {
 function measureDisturbances(
   run: Pick<CompleteRun, "spec" | "conductor" | "workers" | "measureFromMs">,
   writes: readonly string[],
-): Pick<CompleteRun, "failovers" | "effects" | "halt"> {
+): Pick<CompleteRun, "failovers" | "effects" | "halt" | "writeHalts"> {
   const { spec, workers, measureFromMs } = run;
   const { faults } = run.conductor;
   const judged = collectWrites(workers, failoverOperations(Object.keys(spec.operations), writes));
-  const halt = longestHalt(rowsScheduledFrom(judged, measureFromMs));
+  const writeHalts = haltsOfWrites(rowsScheduledFrom(judged, measureFromMs));
+  const halt = longestHalt(writeHalts);
   const found = measureFailovers(judged, faults, measureFromMs, minorityPartitionsOf(faults, spec), halt);
   return {
     failovers: found,
     effects: faultEffects(faults, judged, workers, found),
     halt,
+    writeHalts,
   };
 }
 

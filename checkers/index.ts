@@ -5,6 +5,7 @@ import { delivery } from "./delivery/checker.ts";
 import { durability } from "./durability/checker.ts";
 import { historyReplay } from "./history-replay/checker.ts";
 import { linearizability } from "./linearizability/checker.ts";
+import { plannedRestarts } from "./planned-restarts/checker.ts";
 import { replication } from "./replication/checker.ts";
 import { savedData } from "./saved-data/checker.ts";
 import { serviceRecovery } from "./service-recovery/checker.ts";
@@ -20,6 +21,7 @@ export const builtInCheckers: readonly BuiltInChecker[] = [
   replication,
   delivery,
   serviceRecovery,
+  plannedRestarts,
   savedData,
 ];
 

@@ -85,6 +85,8 @@ export const deploymentNeeds = (experiment: Experiment, target: Pick<ClusterTarg
   wipes: faultsNeed(experiment, "volume-deletion"),
   holds: holdsMembers(experiment),
   holdsContainers: holdsContainers(experiment),
+  rollsOut: faultsNeed(experiment, "rollout"),
+  evicts: faultsNeed(experiment, "eviction"),
   upgrades: upgradesMembers(experiment),
   proposes: experiment.actions.some(({ upgrade }) => upgrade?.proposal !== undefined),
   replays: systemOf(experiment.network).replaysHistory === true,

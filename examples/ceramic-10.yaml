@@ -19,3 +19,4 @@ observe: {replication: {deadline: 120s}}
 objectives:
   - {metric: success_ratio, min: 0.99}
   - {metric: replicated_ratio, min: 1}
+card: { add: [rolling-restart, stop-all, evict] } # `orrery check` also tests planned restarts

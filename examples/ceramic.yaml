@@ -18,3 +18,4 @@ objectives:
   - {metric: success_ratio, min: 0.99}
   - {metric: persisted_ratio, min: 1}
   - {metric: replicated_ratio, min: 1}
+card: { add: [rolling-restart, stop-all, evict] } # `orrery check` also tests planned restarts

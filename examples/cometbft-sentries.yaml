@@ -42,3 +42,4 @@ faults:
 objectives:
   - { metric: lost_transactions, max: 0 }
   - { metric: send.finality.p95, max: 45s } # includes the outage
+card: { add: [rolling-restart, stop-all, evict] } # `orrery check` also tests planned restarts

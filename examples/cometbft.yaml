@@ -32,3 +32,4 @@ objectives: # a fork, a changed final block or a member that never catches up fa
   - { metric: lost_transactions, max: 0 }
   - { metric: send.finality.p50, max: 10s }
   - { metric: send.finality.p95, max: 45s } # includes the partition
+card: { add: [rolling-restart, stop-all, evict] } # `orrery check` also tests planned restarts

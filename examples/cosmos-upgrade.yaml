@@ -30,3 +30,4 @@ actions:
       image: { go: github.com/CosmWasm/wasmd/cmd/wasmd@v0.60.11, cgo: true }
 objectives:
   - { metric: lost_transactions, max: 0 }
+card: { add: [rolling-restart, stop-all, evict] } # `orrery check` also tests planned restarts

@@ -29,3 +29,4 @@ faults:
 objectives: # a fork, a wrong balance or a validator that stays jailed fails the run without an objective
   - { metric: lost_transactions, max: 0 }
   - { metric: success_ratio, min: 0.95 }
+card: { add: [rolling-restart, stop-all, evict] } # `orrery check` also tests planned restarts

@@ -47,3 +47,4 @@ objectives:
 observe:
   charts:
     Leader changes seen: max by (pod) (etcd_server_leader_changes_seen_total)
+card: { add: [rolling-restart, stop-all, evict] } # `orrery check` also tests planned restarts

@@ -39,3 +39,4 @@ faults:
   - { at: 8s, kind: power, target: { share: 1 } }
 objectives:
   - { metric: lost_writes, max: 0 }
+card: { add: [rolling-restart, stop-all, evict] } # `orrery check` also tests planned restarts

@@ -32,3 +32,4 @@ faults:
 objectives:
   - { metric: lost_writes, max: 0 }
   - { metric: linearizable, min: 1 }
+card: { add: [rolling-restart, stop-all, evict] } # `orrery check` also tests planned restarts

@@ -67,3 +67,4 @@ faults:
 objectives:
   - { metric: lost_writes, max: 0 }
   - { promql: max(notes_to_copy), max: 1000 }
+card: { add: [rolling-restart, stop-all, evict] } # `orrery check` also tests planned restarts

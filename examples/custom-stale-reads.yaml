@@ -35,3 +35,4 @@ faults:
   - { at: 5s, for: 10s, kind: partition, links: { isolate: { role: leader } } }
 objectives:
   - { metric: linearizable, min: 1 }
+card: { add: [rolling-restart, stop-all, evict] } # `orrery check` also tests planned restarts

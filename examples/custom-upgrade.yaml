@@ -44,3 +44,4 @@ objectives:
   - { metric: lost_writes, max: 0 }
   - { metric: linearizable, min: 1 }
   - { metric: gap, max: 10s }
+card: { add: [rolling-restart, stop-all, evict] } # `orrery check` also tests planned restarts

@@ -21,3 +21,4 @@ objectives:
   - {metric: found_ratio, min: 0.99}
   - {metric: provide.success_ratio, min: 0.99}
   - {metric: first_record_time, max: 1s}
+card: { add: [rolling-restart, stop-all, evict] } # `orrery check` also tests planned restarts

@@ -59,3 +59,4 @@ faults:
   - { at: 40s, for: 16s, kind: partition, links: { isolate: { ordinals: [3] } } }
 objectives:
   - { metric: lost_transactions, max: 0 }
+card: { add: [rolling-restart, stop-all, evict] } # `orrery check` also tests planned restarts

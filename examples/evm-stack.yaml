@@ -65,3 +65,4 @@ faults:
   - { at: 20s, for: 12s, kind: partition, links: all }
 objectives:
   - { metric: lost_transactions, max: 0 }
+card: { add: [rolling-restart, stop-all, evict] } # `orrery check` also tests planned restarts

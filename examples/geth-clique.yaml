@@ -40,3 +40,4 @@ faults:
 objectives:
   - { metric: lost_transactions, max: 0 }
   - { metric: reorg_depth, max: 4 } # signers that seal out of turn also cause short reorgs
+card: { add: [rolling-restart, stop-all, evict] } # `orrery check` also tests planned restarts

@@ -35,3 +35,4 @@ actions:
   - { at: 2s, upgrade: { env: { BERLIN_BLOCK: "55" }, activatesAt: 55 } }
 objectives:
   - { metric: lost_transactions, max: 0 }
+card: { add: [rolling-restart, stop-all, evict] } # `orrery check` also tests planned restarts

@@ -25,3 +25,4 @@ objectives:
   - {metric: success_ratio, min: 1}
   - {metric: lost_writes, max: 0}
   - {metric: gap, max: 1s}
+card: { add: [rolling-restart, stop-all, evict] } # `orrery check` also tests planned restarts

@@ -24,3 +24,4 @@ observe:
   traces: {sample: 0.05}
   retention: 6h
   storage: 1Gi
+card: { add: [rolling-restart, stop-all, evict] } # `orrery check` also tests planned restarts

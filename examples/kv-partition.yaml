@@ -20,3 +20,4 @@ objectives:
   - {metric: lost_writes, max: 0}
   - {metric: failover, max: 5s}
   - {metric: replicated_ratio, min: 1}
+card: { add: [rolling-restart, stop-all, evict] } # `orrery check` also tests planned restarts

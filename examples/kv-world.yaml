@@ -21,3 +21,4 @@ faults:
 objectives:
   - {metric: lost_writes, max: 0}
   - {metric: success_ratio, min: 0.9}
+card: { add: [rolling-restart, stop-all, evict] } # `orrery check` also tests planned restarts

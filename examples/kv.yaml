@@ -25,3 +25,4 @@ objectives:
   - {metric: get.latency.p50, max: 100ms}
   - {metric: persisted_ratio, min: 1}
   - {metric: replicated_ratio, min: 1}
+card: { add: [rolling-restart, stop-all, evict] } # `orrery check` also tests planned restarts

@@ -39,3 +39,4 @@ faults:
 objectives:
   - { metric: lost_transactions, max: 0 }
   - { metric: reorg_depth, max: 6 }
+card: { add: [rolling-restart, stop-all, evict] } # `orrery check` also tests planned restarts

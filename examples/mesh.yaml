@@ -16,3 +16,4 @@ objectives:
   - {metric: delivered_ratio, min: 1}
   - {metric: message_latency, max: 100ms}
   - {metric: resync_time, max: 5s}
+card: { add: [rolling-restart, stop-all, evict] } # `orrery check` also tests planned restarts

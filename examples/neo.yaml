@@ -30,3 +30,4 @@ workload:
 faults:
   - { at: 3s, for: 5s, kind: kill, target: { ordinals: [3] } }
   - { at: 25s, for: 6s, kind: partition, links: { between: [{ ordinals: [0, 1] }, { ordinals: [2, 3] }] } }
+card: { add: [rolling-restart, stop-all, evict] } # `orrery check` also tests planned restarts

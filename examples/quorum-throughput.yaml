@@ -14,3 +14,4 @@ workload:
 objectives:
   - {metric: reference_ratio, min: 0.8}
   - {metric: success_ratio, min: 0.99}
+card: { add: [rolling-restart, stop-all, evict] } # `orrery check` also tests planned restarts

@@ -21,3 +21,4 @@ objectives:
   - {metric: success_ratio, min: 0.99}
   - {metric: transfer.latency.p90, max: 5s}
 observe: {replication: {deadline: 10s}} # until a block with the transaction reaches every node
+card: { add: [rolling-restart, stop-all, evict] } # `orrery check` also tests planned restarts

@@ -14,6 +14,7 @@ import { faultContainerProblems } from "./faults/container-problems.ts";
 import { crashPointWaitMs } from "./faults/crash-points.ts";
 import { faultNeeds, faultTraits, type MemberFaultKind } from "./faults/faults.ts";
 import { faultOverlapProblems, hitMemberCount, lateStartProblems } from "./faults/overlaps.ts";
+import { rolloutProblems } from "./faults/rollout-problems.ts";
 import { runRoleHolders, sequenceProblems } from "./faults/sequence-problems.ts";
 import { faultOccurrences } from "./faults/timing.ts";
 import { linkProblems, memberSelectionProblems } from "./links/problems.ts";
@@ -67,13 +68,14 @@ export function crossFieldProblems(written: Experiment): Problem[] {
     ...linkResizeProblems(experiment),
     ...stageProblems(workload),
     ...(network.links === undefined ? [] : linkProblems("all", pods, "network.links")),
+    ...rolloutProblems(written),
     ...lateStartProblems(faults, system.members(network)),
     ...groupFaultsByTrigger(faults).flatMap((timeline) =>
       faultOverlapProblems(timeline, system.members(network), workload.phases.measure),
     ),
     ...objectiveProblems(experiment, system),
     ...experimentRulesOf(system).flatMap((checker) => checker.problems?.(experiment, system) ?? []),
-    ...nameConflicts(system),
+    ...nameConflicts(experiment, system),
     ...waiverProblems(experiment, system),
     ...observeProblems(experiment),
     ...logProblems(experiment),

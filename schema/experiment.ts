@@ -13,6 +13,7 @@ import { objectiveSchema } from "./objectives/objectives.ts";
 import { failoverRequirements } from "./objectives/sample-requirements.ts";
 import { observeSchema } from "./observe/observe.ts";
 import { placementSchema } from "./placement/section.ts";
+import { cardSchema } from "./study/card-section.ts";
 import { type AnySystem, type SystemName, systems, withSectionOverrides } from "./systems/index.ts";
 import { durationSchema } from "./units.ts";
 import { arrivalSchema } from "./workload/arrival.ts";
@@ -145,6 +146,7 @@ function experimentSchemaOf<D extends Definition>(definition: D, recorded = fals
       }),
     observe: observeSchema,
     capture: captureSchema.optional(),
+    card: cardSchema.optional(),
     ttl: durationSchema({ min: "10m", max: "8760h" })
       .optional()
       .meta({

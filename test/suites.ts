@@ -97,6 +97,13 @@ export const suites = {
       "schema/{actions,faults,links}",
     ],
   },
+  /** Stops, evictions and rolling restarts, and crashes of members that have a hook. */
+  "planned-restarts": {
+    level: "ci",
+    include: e2e("planned-restarts"),
+    setup: ["cluster"],
+    covers: ["workloads/conductor/faults", "workloads/conductor/pod-*.ts", "checkers/planned-restarts"],
+  },
   upgrade: {
     level: "ci",
     onlyIfChanged: true,

@@ -1,5 +1,6 @@
 import type { Awaitable, RegisteredChecker } from "../../schema/checkers/definition.ts";
 import type { Experiment } from "../../schema/experiment.ts";
+import type { HaltPeriod } from "../../schema/results/summary-damage.ts";
 import type { FaultEvidence, RunSpec } from "../../schema/run/spec.ts";
 import type { MeasuredRun } from "../measured-run.ts";
 import type { BuiltInJudgement } from "./judgement.ts";
@@ -32,7 +33,11 @@ export interface RecordedRun<Observations = unknown> {
 }
 
 /** A recorded run with the internal measurements that built-in checkers use. */
-export type AnalyzedRun<Observations = unknown> = RecordedRun<Observations> & MeasuredRun;
+export type AnalyzedRun<Observations = unknown> = RecordedRun<Observations> &
+  MeasuredRun & {
+    /** The periods without progress that the earlier checkers have found. */
+    readonly checkerHalts?: readonly HaltPeriod[];
+  };
 
 /** The part of a checker that runs in the analysis. */
 export interface JudgingChecker<Observations = unknown> extends RegisteredChecker {

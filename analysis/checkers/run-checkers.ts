@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { isEnabledFor } from "../../schema/checkers/experiment-rules.ts";
 import { allCheckers, checkersOf, registeredBuiltInCheckers } from "../../schema/checkers/registry.ts";
 import { messageOf } from "../../schema/errors.ts";
 import { parseMetric } from "../../schema/objectives/metrics.ts";
@@ -16,13 +17,15 @@ import { observationStorages } from "./stored-observations.ts";
 export async function runCheckers(run: MeasuredRun): Promise<CheckerOutcome[]> {
   const system = systemOf(run.experiment.network);
   // Checkers that read tables apply to every system, because any connector can provide the tables.
-  const builtIn = observationStorages().filter((one) => one.tables !== undefined || checkersOf(system).includes(one));
+  const builtIn = observationStorages().filter(
+    (one) => one.tables !== undefined || (checkersOf(system).includes(one) && isEnabledFor(one, run.experiment)),
+  );
   const results: CheckerOutcome[] = [];
   for (const name of [...builtIn.map((one) => one.name), ...(run.spec.checkers ?? [])]) {
     const checker = [...builtIn, ...allCheckers().filter(({ isOptIn }) => !isOptIn)].find((one) => one.name === name);
     try {
       if (checker === undefined) throw new Error("orrery.config.ts does not list it");
-      const judgement = await runChecker(checker as JudgingChecker, run);
+      const judgement = await runChecker(checker as JudgingChecker, run, results);
       if (judgement === undefined) continue;
       const discounted = discountDisturbedViolations(checker, judgement, run);
       results.push(evaluateChecker(checker, discounted, run.experiment));
@@ -73,12 +76,17 @@ const judgementSchema = z.strictObject({
   section: z.function().optional(),
 });
 
-async function runChecker(checker: JudgingChecker, run: MeasuredRun): Promise<BuiltInJudgement | undefined> {
+async function runChecker(
+  checker: JudgingChecker,
+  run: MeasuredRun,
+  earlier: readonly CheckerOutcome[],
+): Promise<BuiltInJudgement | undefined> {
   const observations = run.workers.map((worker) => worker.observations[checker.name]);
   const analyzed: AnalyzedRun = {
     ...run,
     faults: run.conductor.faults,
     observations,
+    checkerHalts: earlier.flatMap(({ judgement }) => judgement.halts ?? []),
     operations: () => operationsOf(run),
   };
   if (registeredBuiltInCheckers().includes(checker)) return await checker.judge(analyzed);

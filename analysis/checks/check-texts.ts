@@ -46,6 +46,7 @@ export const reasons = {
     request: "Correct the request of the action or its `ok`, raise its `timeout`, or send it to members that are up.",
     crashPoint: "Choose a `call` and a `file` among the operations seen, lower `nth`, or raise `within`.",
     image: "Correct the image, the command or the settings of the upgrade, so that the new version can start.",
+    plannedRollout: "Measure longer, or start it earlier. If it waits for a pod, read the log of that pod.",
     rollout: "Start the upgrade earlier or measure longer. If a member is not ready, read its log.",
     upgradeHeight:
       "Choose a height that a new network reaches early in the measure phase, and check that the old version gives the signal in `switch` there.",

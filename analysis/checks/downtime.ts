@@ -1,7 +1,8 @@
 /** Recognizes a run whose measurements mostly show the downtime that its faults caused. */
+import { startAtMember } from "../../schema/faults/evidence.ts";
 import { faultTraits } from "../../schema/faults/faults.ts";
 import { withoutGroupPods } from "../../schema/network/groups.ts";
-import { type FaultEvidence, startOfFault } from "../../schema/run/spec.ts";
+import type { FaultEvidence } from "../../schema/run/spec.ts";
 import type { CompleteRun } from "../measured-run.ts";
 import { formatTenths } from "../report/format.ts";
 import { CheckFindings, type ValidityCheck } from "./check.ts";
@@ -17,11 +18,14 @@ export function describeLongDowntime(
 ): string | undefined {
   const clamp = (atMs: number): number => Math.min(measureMs, Math.max(0, atMs - measureFromMs));
   const outages = faults.flatMap((fault) => {
-    const startMs = startOfFault(fault);
-    if (startMs === null || !faultTraits[fault.kind].isAway) return [];
+    if (!faultTraits[fault.kind].isAway) return [];
     return fault.members
       .filter(({ goneAtMs }) => fault.applied || goneAtMs !== null)
-      .map(({ pod, readyAtMs }) => ({ pod, fromMs: clamp(startMs), toMs: clamp(readyAtMs ?? Infinity) }));
+      .map((member) => ({
+        pod: member.pod,
+        fromMs: clamp(startAtMember(fault, member) ?? Infinity),
+        toMs: clamp(member.readyAtMs ?? Infinity),
+      }));
   });
   const byPod = Map.groupBy(outages, ({ pod }) => pod);
   const areAllDown = (atMs: number): boolean =>

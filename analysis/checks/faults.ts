@@ -1,6 +1,6 @@
 import { crashPointWaitMs } from "../../schema/faults/crash-points.ts";
 import { containerDowntimeMs } from "../../schema/faults/evidence.ts";
-import { faultTraits, targetMemberCount } from "../../schema/faults/faults.ts";
+import { faultTraits, kindNeeds, targetMemberCount } from "../../schema/faults/faults.ts";
 import { runRolesIn } from "../../schema/faults/sequences.ts";
 import { type BlockEvent, hasUnknownStart, isBlockEvent } from "../../schema/faults/timing.ts";
 import { linksOf } from "../../schema/links/link-set.ts";
@@ -51,6 +51,8 @@ function checkFault(planned: PlannedFault, evidence: FaultEvidence, run: RunExec
     const text = `${name} ${outcome}: ${evidence.reason ?? "the conductor gives no reason"}.`;
     if (hasWaited && actedAtMs === null && !("switch" in planned)) found.missingEvent(text, missed);
     else if ("program" in planned) found.missingEvent(text, "switch" in planned ? fixes.upgradeHeight : fixes.rollout);
+    else if (faultTraits[planned.kind].isGradual && actedAtMs !== null)
+      found.missingEvent(`${name} did not restart all its members before the run ended.`, fixes.plannedRollout);
     else found.failure(text, usual);
     return;
   }
@@ -91,15 +93,17 @@ function checkFault(planned: PlannedFault, evidence: FaultEvidence, run: RunExec
 const isChosenAtRunTime = (target: PlannedMemberFault["target"]): boolean =>
   isTopologySelector(target) || "weight" in target;
 
+/** A rollout replaces all pods of the StatefulSets that its target is in. */
 const targetOf = ({ target }: Pick<PlannedMemberFault, "target">, evidence: FaultEvidence) =>
-  isChosenAtRunTime(target) ? (evidence.target ?? target) : target;
+  isChosenAtRunTime(target) || kindNeeds(evidence.kind, "rollout") ? (evidence.target ?? target) : target;
 
 /**
- * Returns true if a fault's start time or members are determined at run time, so validation could not rule out an
+ * Returns true if a fault's start time, duration or members are determined at run time, so validation could not rule out an
  * overlap with another fault.
  */
 const isResolvedAtRunTime = (fault: PlannedFault): boolean =>
   hasUnknownStart(fault.when) ||
+  faultTraits[fault.kind].isGraceful === true ||
   crashPointWaitMs(fault) > 0 ||
   ("target" in fault && (isChosenAtRunTime(fault.target) || runRolesIn(fault.target).length > 0));
 

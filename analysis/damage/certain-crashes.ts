@@ -12,8 +12,10 @@ const stoppedExitCodes = [0, 137, 143];
 const minRepetitions = 3;
 
 /** Returns true if even a short delay may explain a crash. */
-const suggestsSlowness = ({ exitCode, reason, line }: Crash): boolean =>
-  (stoppedExitCodes.includes(exitCode) && reason !== "OOMKilled") || slownessPattern.test(line?.text ?? "");
+const suggestsSlowness = ({ exitCode, reason, line, probe }: Crash): boolean =>
+  probe !== undefined ||
+  (stoppedExitCodes.includes(exitCode) && reason !== "OOMKilled") ||
+  slownessPattern.test(line?.text ?? "");
 
 function showsDefect({ pod, exitCode, line }: Crash, all: readonly Crash[]): boolean {
   if (defectExitCodes.includes(exitCode)) return true;

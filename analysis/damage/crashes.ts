@@ -31,10 +31,14 @@ export const isPanic = ({ exitCode, line }: Crash): boolean =>
   defectExitCodes.includes(exitCode) ||
   (line?.severity === "panic" && !slownessPattern.test(line.text) && !startupPattern.test(line.text));
 
+/** The log of a program that was stopped from outside does not explain its exit. */
+const wasStopped = ({ exitCode, probe }: CrashExit): boolean => exitCode === killedExitCode || probe !== undefined;
+
 const sourceOf = ({ pod, container }: Pick<CrashExit, "pod" | "container">): string => `${pod}/${container}`;
 
 /** Returns the best estimate for the time of a crash. Kubernetes reports an exit up to seconds later. */
-export const crashTimeOf = ({ atMs, line }: Crash): number => (line && isConclusive(line) ? line.atMs : atMs);
+export const crashTimeOf = ({ atMs, line, probe }: Crash): number =>
+  line && isConclusive(line) ? line.atMs : Math.min(atMs, probe?.atMs ?? atMs);
 
 /** Returns the crashes of the judged pods in order. The logs are read only if there was a crash. */
 export async function readCrashes(folder: string, spec: RunSpec, conductor: ConductorResult): Promise<Crash[]> {
@@ -63,7 +67,7 @@ export async function readCrashes(folder: string, spec: RunSpec, conductor: Cond
   // A crash counts without its line too, and `readRun` has already reported an unreadable log.
   await readOptional(scan, "The logs cannot be read.");
   return searches
-    .map(({ exit, finder }) => ({ ...exit, line: exit.exitCode === killedExitCode ? undefined : finder.line }))
+    .map(({ exit, finder }) => ({ ...exit, line: wasStopped(exit) ? undefined : finder.line }))
     .map((crash) => ({ ...crash, isCounted: crash.isCounted || isPanic(crash) }))
     .filter(({ isCounted, needsPanic }) => isCounted || !needsPanic)
     .sort((one, other) => crashTimeOf(one) - crashTimeOf(other));

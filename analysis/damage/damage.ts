@@ -1,6 +1,7 @@
 /** Lists the things that went wrong in a run, the first damage first. */
 import { isConclusive } from "../../schema/logs/error-lines.ts";
 import { logMetric } from "../../schema/logs/log-format.ts";
+import { probeRestartText } from "../../schema/results/probe-restarts.ts";
 import type { ObjectiveResult } from "../../schema/results/summary.ts";
 import type { Damage } from "../../schema/results/summary-damage.ts";
 import type { CompleteRun } from "../measured-run.ts";
@@ -117,6 +118,7 @@ function groupCrashes(crashes: readonly Crash[]): CrashGroup[] {
         first.container === crash.container &&
         first.exitCode === crash.exitCode &&
         first.reason === crash.reason &&
+        first.probe?.type === crash.probe?.type &&
         (message === undefined || message === messageOf(first)),
     );
     if (group === undefined) groups.push([crash]);
@@ -147,10 +149,11 @@ function crashEvent({ conductor, measureFromMs }: CompleteRun, group: CrashGroup
   };
 }
 
-function describeCrash({ reason, exitCode, line, restart }: Crash): string {
+function describeCrash({ reason, exitCode, line, restart, probe }: Crash): string {
   const version = restart?.fault.versionName ?? restart?.fault.image;
   const occasion = restart && (version === undefined ? faultName(restart.fault) : `its upgrade to ${version}`);
   const when = occasion === undefined ? "" : ` after ${occasion}`;
+  if (probe !== undefined) return probeRestartText(probe, when);
   if (reason === "OOMKilled") return `ran out of memory${when}`;
   if (exitCode === killedExitCode) return `was killed unexpectedly${when}`;
   const verb = exitCode === 0 ? "exited" : "crashed";

@@ -34,7 +34,7 @@ const recoveryQuantile = { back: 0.7, leader: 0.5 };
 
 /** The search's durations suit members that restart with their data within `usualRestartMs`. */
 const restartKinds = memberFaultKinds.filter(
-  (kind) => faultTraits[kind].erases === "memory" && faultTraits[kind].isReplaced,
+  (kind) => faultTraits[kind].erases === "memory" && faultTraits[kind].isReplaced && !faultTraits[kind].isGraceful,
 );
 const usualRestartMs = 6_000;
 const maxSlowdown = 8;
@@ -147,6 +147,7 @@ export class SearchHistory {
   /** Estimates when the network will have recovered from a fault, based on earlier runs. */
   endOf({ choice, atMs, forMs }: TimedFault): number {
     if (choice.lasts) return atMs + (forMs ?? 0);
+    if (choice.turns !== undefined) return atMs + choice.turns * this.#turnMs(choice.fault.kind);
     const restartMs = this.#typicalMs(choice.fault.kind, "back");
     if (choice.waitMs === undefined) return atMs + (forMs ?? 0) + restartMs;
     // A crash point is usually reached early, but no other fault may hit its members until the wait is over.
@@ -165,14 +166,20 @@ export class SearchHistory {
     return this.#typicalMs(kind, "leader");
   }
 
+  /** Estimates the time for one member of an operation that restarts its members in turn. */
+  #turnMs(kind: string): number {
+    return this.#recoveries.get(`${kind} turn`)?.nearestRank(1) ?? 2 * defaultRecoveryMs.back;
+  }
+
   #typicalMs(kind: string, what: keyof typeof defaultRecoveryMs): number {
     return this.#recoveries.get(`${kind} ${what}`)?.nearestRank(recoveryQuantile[what]) ?? defaultRecoveryMs[what];
   }
 
   #addRecoveries({ faults }: RunFindings): void {
-    for (const { kind, atMs, backMs, leaderMs, downMs, crashesAgain } of faults) {
+    for (const { kind, atMs, backMs, leaderMs, downMs, crashesAgain, pods = [] } of faults) {
       if (atMs === null) continue;
       if (leaderMs !== null) this.#addRecovery(`${kind} leader`, leaderMs - atMs);
+      if (backMs !== null && pods.length > 0) this.#addRecovery(`${kind} turn`, (backMs - atMs) / pods.length);
       // A downtime hides a part of the restart, and a second crash adds one.
       if (backMs !== null && !downMs && !crashesAgain) this.#addRecovery(`${kind} back`, backMs - atMs);
     }

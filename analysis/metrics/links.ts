@@ -1,4 +1,5 @@
-import { replacesPods } from "../../schema/faults/faults.ts";
+import { startAtMember } from "../../schema/faults/evidence.ts";
+import { faultTraits, replacesPods } from "../../schema/faults/faults.ts";
 import { linksOf } from "../../schema/links/link-set.ts";
 import {
   type Link,
@@ -7,7 +8,7 @@ import {
   type NetworkEvidence,
   unshapedLink,
 } from "../../schema/links/links.ts";
-import { type FaultEvidence, startOfFault } from "../../schema/run/spec.ts";
+import type { FaultEvidence } from "../../schema/run/spec.ts";
 import { median } from "./numbers.ts";
 
 /** The measurements of one link in one period, compared with the same link when it was unshaped. */
@@ -94,7 +95,10 @@ export function membersHit(fault: FaultEvidence, pods: readonly string[]): Membe
   const links = linksOf(fault);
   const { members, shape, replicas, healedAtMs = null } = fault;
   if (replicas !== undefined) return [];
-  if (links === undefined) return members.map(({ pod, readyAtMs }) => ({ pod, backAtMs: readyAtMs }));
+  if (links === undefined) {
+    const hit = members.filter(({ goneAtMs }) => goneAtMs !== null || !faultTraits[fault.kind].isGradual);
+    return hit.map(({ pod, readyAtMs }) => ({ pod, backAtMs: readyAtMs }));
+  }
   if (shape?.cut !== true || fault.relayGroups !== undefined) return [];
   return pods
     .filter((pod) => links.countFrom(pod) + links.countTo(pod) === 2 * (pods.length - 1))
@@ -107,9 +111,12 @@ export function podsReplaced(
   { fromAtMs, toAtMs }: Pick<Period, "fromAtMs" | "toAtMs">,
 ): ReadonlySet<string> {
   const away = faults.flatMap((fault) =>
-    replacesPods(fault) && (startOfFault(fault) ?? Number.POSITIVE_INFINITY) <= toAtMs
-      ? fault.members.filter(({ readyAtMs }) => (readyAtMs ?? Number.POSITIVE_INFINITY) >= fromAtMs)
-      : [],
+    fault.members.filter(
+      (member) =>
+        replacesPods(fault) &&
+        (startAtMember(fault, member) ?? Infinity) <= toAtMs &&
+        (member.readyAtMs ?? Infinity) >= fromAtMs,
+    ),
   );
   return new Set(away.map(({ pod }) => pod));
 }

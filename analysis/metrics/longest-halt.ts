@@ -46,22 +46,21 @@ export function acknowledgementGaps(writes: Rows<TimedWrite>): Halt[] {
   return waits.reverse();
 }
 
+export const longestHalt = (halts: readonly Halt[]): Halt | undefined =>
+  halts.reduce<Halt | undefined>((best, one) => (one.forMs > (best?.forMs ?? 0) ? one : best), undefined);
+
 /**
- * Returns the longest period without an acknowledged write, or undefined if it is too short to be a halt.
+ * Returns the periods without an acknowledged write that are long enough to be halts.
  *
  * @param writes The writes, ordered by scheduled time
  */
-export function longestHalt(writes: Rows<TimedWrite>): Halt | undefined {
-  if (!mayHaveHalt(writes)) return undefined;
+export function haltsOfWrites(writes: Rows<TimedWrite>): Halt[] {
+  if (!mayHaveHalt(writes)) return [];
   const waits = acknowledgementGaps(writes);
-  const longest = waits.reduce<Halt | undefined>(
-    (best, one) => (one.forMs > (best?.forMs ?? 0) ? one : best),
-    undefined,
-  );
-  return longest !== undefined &&
-    longest.forMs >= Math.max(haltRules.leastMs, haltRules.usualFactor * typicalWaitMs(writes, waits, longest))
-    ? longest
-    : undefined;
+  const longest = longestHalt(waits);
+  if (longest === undefined) return [];
+  const leastMs = Math.max(haltRules.leastMs, haltRules.usualFactor * typicalWaitMs(writes, waits, longest));
+  return waits.filter(({ forMs }) => forMs >= leastMs);
 }
 
 /**

@@ -37,7 +37,11 @@ export function downtimes(run: MeasuredRun, { inputs }: Evaluation): Downtime[] 
             faultTraits[kind].changes === "version"
               ? (dueAtMs ?? members[index - 1]?.readyAtMs ?? actedAtMs)
               : actedAtMs;
-          return { pod, fromMs: Math.min(fromMs, goneAtMs ?? never), toMs: readyAtMs ?? never };
+          return {
+            pod,
+            fromMs: Math.min(faultTraits[kind].isGradual ? never : fromMs, goneAtMs ?? never),
+            toMs: readyAtMs ?? never,
+          };
         }),
   );
   // Crashes are evaluated by the objective on `restarts`.

@@ -20,6 +20,10 @@ export function describeFaults(summary: Summary): string[] {
 function describeFault(fault: Fault, summary: Summary): string {
   if (fault.members.some(({ crashed, secondCrash }) => crashed && secondCrash === null))
     return `${describeAction(fault)}${startText(fault, summary)}, but the second crash did not happen`;
+  if (!fault.applied && faultTraits[fault.kind].isGradual && fault.actedAtMs !== null) {
+    const stopped = fault.members.filter(({ goneAtMs }) => goneAtMs !== null).length;
+    return `the ${faultText(fault)} began${startText(fault, summary)}, and stopped only ${stopped} of ${plural(fault.members.length, "member")}`;
+  }
   if (!fault.applied) {
     const evidence = fault.cutShort
       ? "it took effect, but the run ended before it was verified"

@@ -118,6 +118,7 @@ export function measurementDoubtOf({ measured = [] }: Summary["faults"][number])
 /** Returns whether a fault is verified, which means that it was applied and that its links measured as configured. */
 export function faultVerificationOf(fault: Summary["faults"][number]): { isProved: boolean; text: string } {
   const { applied, relayGroups } = fault;
+  if (!applied && fault.blocked !== undefined) return { isProved: false, text: "did not end" };
   if (fault.cutShort) return { isProved: false, text: "cut short" };
   const doubt = measurementDoubtOf(fault) ?? (relayGroups && "may be bridged");
   return { isProved: applied && doubt === undefined, text: applied ? (doubt ?? "proved") : "not applied" };

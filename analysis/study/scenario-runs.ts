@@ -1,6 +1,6 @@
 /** Chooses the next run of a study with scenarios, and derives a scenario's result from its run. */
 import type { FaultTraits } from "../../schema/faults/definition.ts";
-import { faultKinds, faultTraits } from "../../schema/faults/faults.ts";
+import { faultTraits } from "../../schema/faults/faults.ts";
 import type { Summary } from "../../schema/results/summary.ts";
 import type { RunFindings } from "../../schema/study/fault-search.ts";
 import { matchesSettings, type StudyRun } from "../../schema/study/record.ts";
@@ -46,7 +46,7 @@ const gapPerScaleMs = 5_000;
 const maxMeasuredScale = 12;
 /** The load that follows the recovery of the members, at scale 1. */
 const recoveredLoadMs = 15_000;
-const restartAllowance = { leastMs: 10_000, factor: 1.5 };
+const restartAllowance = { leastMs: 10_000, leastTurnMs: 5_000, factor: 1.5 };
 
 /**
  * Returns the times of a scenario's next run. They follow the network: a fault must span several final blocks,
@@ -73,7 +73,8 @@ export function nextTimingOf(scenario: Scenario, plan: ScenarioPlan, runs: reado
  */
 function allowanceMsOf({ standard }: Scenario, runs: readonly StudyRun[]): number {
   const kind = standard?.fault?.kind;
-  const { erases, startsLate }: Partial<FaultTraits> = kind === undefined ? {} : faultTraits[kind];
+  const { erases, startsLate, isGraceful }: Partial<FaultTraits> = kind === undefined ? {} : faultTraits[kind];
+  if (isGraceful) return plannedAllowanceMs(runs, standard?.turns ?? 1);
   if (erases !== undefined || startsLate) return restartAllowanceMs(runs);
   return standard?.leavesQuorum ? 0 : restartAllowance.leastMs;
 }
@@ -83,14 +84,31 @@ function restartAllowanceMs(runs: readonly StudyRun[]): number {
   return Math.max(restartAllowance.leastMs, ...restartsMs.map((ms) => restartAllowance.factor * ms));
 }
 
+/** A planned restart also needs the time for each shutdown, which only earlier planned restarts show. */
+function plannedAllowanceMs(runs: readonly StudyRun[], turns: number): number {
+  const faults = runs.flatMap(({ seen }) => seen?.faults ?? []);
+  const turnsMs = faults.map((fault) => {
+    const { isGradual } = traitsOf(fault.kind);
+    return timeUntilBackMs(fault) / (isGradual ? (fault.pods?.length ?? 1) : 1);
+  });
+  const turnMs = Math.max(restartAllowance.leastTurnMs, ...turnsMs.map((ms) => restartAllowance.factor * ms));
+  return Math.max(restartAllowance.leastMs, turns * turnMs);
+}
+
 /** Returns true if the allowance for a restart in the run exceeds all the load that followed its fault. */
 const hasSlowRestart = (run: StudyRun): boolean => restartAllowanceMs([run]) > timingIn(run.settings).afterMs;
 
-/** Returns how long members took to restart with their data. A member with an empty disk may need much longer. */
-export function restartMsOf({ kind, atMs, backMs, downMs = 0 }: RunFindings["faults"][number]): number {
-  const keepsData = faultKinds.some((one) => one === kind && faultTraits[one].erases === "memory");
-  return !keepsData || atMs === null || backMs === null ? 0 : backMs - atMs - downMs;
-}
+type SeenFault = RunFindings["faults"][number];
+
+const traitsOf = (kind: string): Partial<FaultTraits> =>
+  Object.entries(faultTraits).find(([name]) => name === kind)?.[1] ?? {};
+
+/** Returns how long members took to return with their data. A member with an empty disk may need much longer. */
+const timeUntilBackMs = ({ kind, atMs, backMs, downMs = 0 }: SeenFault): number =>
+  traitsOf(kind).erases !== "memory" || atMs === null || backMs === null ? 0 : backMs - atMs - downMs;
+
+/** Returns how long members took to restart after a crash. */
+export const restartMsOf = (fault: SeenFault): number => (traitsOf(fault.kind).isGraceful ? 0 : timeUntilBackMs(fault));
 
 /** A run's conclusion omits a long reason for an invalid verdict. A card has no other place for it, so a row quotes it. */
 function rowConclusion(summary: Summary): string {

@@ -1,5 +1,6 @@
 /** The events that the timeline shows among the log lines. */
 import { faultTraits } from "../../schema/faults/faults.ts";
+import type { PodRecord } from "../../schema/network/member-pods.ts";
 import type { Diagnostics } from "../../schema/results/diagnostics.ts";
 import type { PodChange, Summary } from "../../schema/results/summary.ts";
 import { faultText, heightText, memberEvents } from "../report/fault-text.ts";
@@ -10,7 +11,7 @@ export interface TimelineEvent {
   readonly atMs: number;
   /** The end of an event that lasts. Such an event is shown in every period that it overlaps. */
   readonly toMs?: number;
-  readonly event: "fault" | "upgrade" | "exit" | "halt" | "damage" | "violation" | "capture" | "omitted";
+  readonly event: "fault" | "upgrade" | "exit" | "kubernetes" | "halt" | "damage" | "violation" | "capture" | "omitted";
   /** Absent if the event concerns the whole network. */
   readonly pod?: string;
   readonly container?: string;
@@ -22,6 +23,7 @@ export function timelineEvents(summary: Summary, measureFromMs: number, diagnost
   return [
     ...summary.faults.flatMap(faultEvents),
     ...(summary.members?.changes ?? []).map(exitEvent),
+    ...(summary.members?.pods ?? []).flatMap(kubernetesEvents),
     ...haltEvents(summary, measureFromMs),
     ...damageEvents(summary, measureFromMs),
     ...(diagnostics === undefined ? [] : diagnosticEvents(diagnostics)),
@@ -57,6 +59,15 @@ const exitEvent = ({ atMs, pod, by, what }: PodChange): TimelineEvent => ({
   pod,
   text: `${pod}: ${what} (${exitCauses[by]})`,
 });
+
+const kubernetesEvents = ({ pod, events = [] }: PodRecord): TimelineEvent[] =>
+  events.map(({ atMs, lastAtMs, container, message }) => ({
+    atMs,
+    event: "kubernetes",
+    pod,
+    ...(container !== undefined && { container }),
+    text: `${pod}: ${message}${lastAtMs > atMs ? ` (repeated for ${formatTenths(lastAtMs - atMs)})` : ""}`,
+  }));
 
 function haltEvents({ halts = [] }: Summary, measureFromMs: number): TimelineEvent[] {
   return halts.flatMap(({ from_ms, to_ms, text }): TimelineEvent[] => {

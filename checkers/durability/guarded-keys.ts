@@ -9,13 +9,21 @@ import type { ChosenKey } from "./sampled-keys.ts";
 const guardBeforeMs = 1_000;
 /** A fault can be injected up to this much later than scheduled, so writes are protected until then. */
 const guardAfterMs = 2_000;
+/** The time after the start of a planned restart for which writes are protected. */
+const plannedRestartMs = 120_000;
 
 /**
  * Returns the times at which a fault can act, each with the number of keys that it may retire. Most crash points are
- * reached at once, so the rest of the wait shares a second budget.
+ * reached at once, so the rest of the wait shares a second budget. So does the rest of a planned restart, whose members
+ * stop at unknown times.
  */
-function budgetsOf(fault: RunSpec["faults"][number], budget: number): (readonly [atMs: number, keys: number])[] {
-  const length = Math.floor(crashPointWaitMs(fault) / guardAfterMs);
+function budgetsOf(
+  fault: RunSpec["faults"][number],
+  budget: number,
+  measureMs: number,
+): (readonly [atMs: number, keys: number])[] {
+  const plannedMs = faultTraits[fault.kind].isGraceful ? Math.min(plannedRestartMs, measureMs - fault.atMs - 1) : 0;
+  const length = Math.floor(Math.max(plannedMs, crashPointWaitMs(fault)) / guardAfterMs);
   const later = Array.from({ length }, (_, index) => fault.atMs + (index + 1) * guardAfterMs);
   return [[fault.atMs, budget], ...later.map((atMs) => [atMs, Math.ceil(budget / length)] as const)];
 }
@@ -43,7 +51,7 @@ export class GuardedKeys {
   readonly #versions = new Map<string, KeyVersion>();
   /**
    * The number of keys that each fault may still retire. It limits the additional data to the size of the key sample,
-   * or twice that with crash points. The recovery phase may retire half as many again.
+   * or twice that with crash points and planned restarts. The recovery phase may retire half as many again.
    */
   readonly #budgets: Map<number, number>;
 
@@ -51,7 +59,9 @@ export class GuardedKeys {
     const timed = faults.filter(({ kind, when }) => faultTraits[kind].canLoseData && when === undefined);
     const budget = Math.ceil(sampledKeysPerWorker(workers, parameters) / timed.length);
     // If two times coincide, the larger budget comes last and wins.
-    const budgets = timed.flatMap((fault) => budgetsOf(fault, budget)).sort(([, one], [, other]) => one - other);
+    const budgets = timed
+      .flatMap((fault) => budgetsOf(fault, budget, phases.measureMs))
+      .sort(([, one], [, other]) => one - other);
     this.#budgets = new Map(budgets.map(([atMs, keys]) => [phases.warmupMs + atMs, keys]));
     this.#faultsMs = [...this.#budgets.keys()].sort((one, other) => one - other);
     this.#loadMs = phases.warmupMs + phases.measureMs;

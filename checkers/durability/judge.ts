@@ -1,7 +1,9 @@
 import type { BuiltInJudgement, Violation } from "../../analysis/checkers/judgement.ts";
 import type { AnalyzedRun } from "../../analysis/checkers/recorded-run.ts";
 import type { MeasuredRun } from "../../analysis/measured-run.ts";
-import { readBackPods } from "../../schema/run/spec.ts";
+import { faultName } from "../../analysis/report/format.ts";
+import { faultTraits } from "../../schema/faults/faults.ts";
+import { endOfFault, readBackPods } from "../../schema/run/spec.ts";
 import { systemOf } from "../../schema/systems/index.ts";
 import { blindSpotsOf } from "./blind-spots.ts";
 import { differenceOf } from "./judge-comparison.ts";
@@ -45,7 +47,7 @@ function judgeReadBack(run: AnalyzedRun): BuiltInJudgement | undefined {
       heads: lostWriteHeads,
       rows: matching.map((example) => lostWriteCells(example, totals.members)),
     };
-    const cause = isLost ? causes.lost : causes.missing;
+    const cause = `${isLost ? causes.lost : causes.missing}${shutdownText(run, atMs)}`;
     return { kind, text: lossText(totals), cause, ...(atMs !== undefined && { atMs }), proof };
   };
   const difference = differenceOf(totals);
@@ -115,4 +117,14 @@ function lastWriteMs(
     });
   }
   return Number.isFinite(lastUs) ? Math.round(lastUs / 1_000 - measureFromMs) : undefined;
+}
+
+/** Names the planned restart after which writes were gone, if no other fault can have lost them. */
+function shutdownText({ faults, measureFromMs }: AnalyzedRun, writtenAtMs = 0): string {
+  const [fault, ...others] = faults.filter(
+    ({ kind, actedAtMs }) => actedAtMs !== null && faultTraits[kind].canLoseData,
+  );
+  if (fault === undefined || others.length > 0 || !faultTraits[fault.kind].isGraceful) return "";
+  const precedes = measureFromMs + writtenAtMs <= (endOfFault(fault) ?? Infinity);
+  return precedes ? ` after the clean shutdown of ${faultName(fault)}` : "";
 }

@@ -1,7 +1,8 @@
 import type { MeasuredRun } from "../../analysis/measured-run.ts";
 import { formatMs, plural } from "../../analysis/report/format.ts";
+import { startAtMember } from "../../schema/faults/evidence.ts";
 import { faultTraits } from "../../schema/faults/faults.ts";
-import { type FaultEvidence, startOfFault } from "../../schema/run/spec.ts";
+import type { FaultEvidence } from "../../schema/run/spec.ts";
 import { systemOf } from "../../schema/systems/index.ts";
 import type { ReplicationStats } from "./replication-times.ts";
 
@@ -37,13 +38,13 @@ export function explainDowntime(
 }
 
 function downtimesOf({ conductor }: MeasuredRun, ordinal: number): Downtime[] {
-  return conductor.faults.flatMap(({ kind, applied, actedAtMs, members }) =>
-    members
-      .filter((member) => applied && member.ordinal === ordinal)
-      .map(({ readyAtMs }) => ({
-        kind,
-        fromMs: startOfFault({ actedAtMs, members }) ?? Number.NEGATIVE_INFINITY,
-        toMs: readyAtMs ?? Number.POSITIVE_INFINITY,
+  return conductor.faults.flatMap((fault) =>
+    fault.members
+      .filter((member) => fault.applied && member.ordinal === ordinal)
+      .map((member) => ({
+        kind: fault.kind,
+        fromMs: startAtMember(fault, member) ?? Number.NEGATIVE_INFINITY,
+        toMs: member.readyAtMs ?? Number.POSITIVE_INFINITY,
       })),
   );
 }

@@ -5,7 +5,7 @@ import { PageWatch } from "../../workloads/core/page-watch.ts";
 import type { BuiltInRecorder, DriverWorker } from "../../workloads/core/recorder.ts";
 import { limits, never } from "../shared/liveness/limits.ts";
 import type { RecoverySettings } from "../shared/liveness/settings.ts";
-import { faultTimesOf, loadTimesOf } from "../shared/liveness/timeline.ts";
+import { faultTimesOf, lastPlannedStepMs, loadTimesOf } from "../shared/liveness/timeline.ts";
 import { recoveryStateOf } from "../shared/liveness/waiting.ts";
 import { LeaderWatch, type RoleQuery } from "./leader-watch.ts";
 import type { RecoveryObservations } from "./observations.ts";
@@ -58,7 +58,8 @@ export function record(
       observations = { series, targetsEndpoints: connector.targetsEndpoints === true, reads, leaderPolls, exposed };
       const waitFor = (name: string, untilMs: number) => (nowMs < untilMs ? [{ name, untilMs }] : []);
       if (timeline.faultsToMs === never) {
-        const pending = waitFor("the end of the faults", load.loadToMs + settings.unreadyMs + limits.windowMs);
+        const fromMs = Math.max(load.loadToMs, lastPlannedStepMs(faults, nowMs));
+        const pending = waitFor("the end of the faults", fromMs + settings.unreadyMs + limits.windowMs);
         return { pending, isStartup: true };
       }
       const outcomes = [

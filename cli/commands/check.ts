@@ -1,6 +1,7 @@
 import { resolve } from "node:path";
 import { reportCardRows } from "../../analysis/study/report-card.ts";
 import { writeScenarioFiles } from "../../engine/studies/scenario-files.ts";
+import { enablingLine } from "../../schema/study/card-section.ts";
 import { loadCheck } from "../../schema/study/load.ts";
 import { parseListOption, parsePositiveInteger } from "../terminal/options.ts";
 import { openSession } from "../terminal/session.ts";
@@ -34,6 +35,8 @@ export const command = studyCommand()
       return session.console.result(files.join("\n"), files);
     }
     const record = await runAndPrintStudy(study, file, options, session);
+    if (study.base.experiment.card === undefined && options.only === undefined)
+      session.console.info(`To test planned restarts too, add this line to ${file}:\n${enablingLine}`);
     const failed = reportCardRows(record).find(({ state }) => state === "fail");
     if (failed !== undefined)
       session.console.info(`To get a scenario as an experiment file, add: --only ${failed.name} --write scenarios`);

@@ -21,7 +21,16 @@ export interface ContainerPlan
   extends PodCommand,
     Pick<
       ContainerSection,
-      "name" | "files" | "cpu" | "cpuLimit" | "memory" | "readOnlyRootFilesystem" | "ready" | "metrics"
+      | "name"
+      | "files"
+      | "cpu"
+      | "cpuLimit"
+      | "memory"
+      | "readOnlyRootFilesystem"
+      | "ready"
+      | "live"
+      | "preStop"
+      | "metrics"
     > {
   readonly image: string;
   /** The ports that this container listens on. */
@@ -31,7 +40,7 @@ export interface ContainerPlan
 }
 
 /** A group of identical pods, deployed as one StatefulSet and its Service. It extends the plan of the first container. */
-export interface GroupPlan extends ContainerPlan, Pick<PodSection, "runAsUser"> {
+export interface GroupPlan extends ContainerPlan, Pick<PodSection, "runAsUser" | "gracePeriod"> {
   /** The containers after the first. */
   readonly further: readonly ContainerPlan[];
   readonly init: readonly ContainerPlan[];
@@ -82,6 +91,8 @@ const initContainersOf = ({ init = [] }: PodSection, first: ContainerSection): C
     args: undefined,
     ports: {},
     ready: undefined,
+    live: undefined,
+    preStop: undefined,
     metrics: undefined,
   }));
 

@@ -210,6 +210,7 @@ function createGroup(
   const program = network.only(groupLabel(group.group));
   const pod = {
     ...spec,
+    ...(group.gracePeriod !== undefined && { terminationGracePeriodSeconds: Math.ceil(group.gracePeriod / 1000) }),
     topologySpreadConstraints: spreadOverNodes(program.selector),
     ...(initContainers.length > 0 && { initContainers: [...initContainers] }),
     containers: [container, ...further],

@@ -82,7 +82,7 @@ export const servicePortsOf = ({ ports, udpPorts }: GroupPlan) => [
 ];
 
 function containerFor(plan: ContainerPlan, group: GroupPlan, secrets: SecretCopyNames): UserContainer {
-  const { name, ownPorts, ready, mount, readOnlyRootFilesystem } = plan;
+  const { name, ownPorts, ready, live, preStop, mount, readOnlyRootFilesystem } = plan;
   const { image, command, args, env } = programOf(plan, group, secrets);
   const tcpPorts = portsFor("TCP", ownPorts);
   const ports = [...containerPorts(tcpPorts), ...overUdp(containerPorts(portsFor("UDP", ownPorts)))];
@@ -103,6 +103,15 @@ function containerFor(plan: ContainerPlan, group: GroupPlan, secrets: SecretCopy
         timeoutSeconds: 2,
       },
     }),
+    ...(live !== undefined && {
+      livenessProbe: {
+        httpGet: { path: live.get, port: portOf(tcpPorts, live.port) ?? 0 },
+        periodSeconds: Math.ceil(live.every / 1000),
+        timeoutSeconds: 2,
+        failureThreshold: live.failures,
+      },
+    }),
+    ...(preStop !== undefined && { lifecycle: { preStop: { exec: { command: [...preStop] } } } }),
   });
   const folder = mount?.folder === undefined ? {} : { subPath: mount.folder };
   const volumeMounts = [

@@ -66,7 +66,14 @@ export function commandContainer(
   members: GroupPlan,
   target: ClusterTarget,
 ): UserContainer {
-  const { args: _, ports: __, readinessProbe: ___, ...shared } = container;
+  const {
+    args: _args,
+    ports: _ports,
+    readinessProbe: _ready,
+    livenessProbe: _live,
+    lifecycle: _hooks,
+    ...shared
+  } = container;
   return {
     ...shared,
     name,

@@ -45,6 +45,10 @@ export interface ConductorArgs {
   readonly holds?: boolean;
   /** True if the conductor may keep a single container down, which it does by patching the pod. @default false */
   readonly holdsContainers?: boolean;
+  /** True if the conductor may start a rollout, which it does by patching a StatefulSet. @default false */
+  readonly rollsOut?: boolean;
+  /** True if the conductor may evict pods. @default false */
+  readonly evicts?: boolean;
   /** True if the conductor may upgrade members to another version. @default false */
   readonly upgrades?: boolean;
   /** True if the conductor proposes upgrades, for which it needs the network's credentials. @default false */
@@ -116,6 +120,8 @@ export class Conductor extends pulumi.ComponentResource {
         ? [{ apiGroups: [""], resources: ["configmaps"], resourceNames: [holdName], verbs: ["patch"] }]
         : []),
       ...(args.holdsContainers === true ? [{ apiGroups: [""], resources: ["pods"], verbs: ["patch"] }] : []),
+      ...(args.rollsOut === true ? [statefulSetRule] : []),
+      ...(args.evicts === true ? [{ apiGroups: [""], resources: ["pods/eviction"], verbs: ["create"] }] : []),
       ...(args.upgrades === true || args.replays === true ? upgradeRules : []),
       ...(args.replays === true ? [replayRule] : []),
       ...(args.keepsLogs === true ? [{ apiGroups: [""], resources: ["pods/log"], verbs: ["get"] }] : []),
@@ -206,12 +212,14 @@ const dataRecordRule = {
   verbs: ["patch"],
 };
 
+const statefulSetRule = { apiGroups: ["apps"], resources: ["statefulsets"], verbs: ["get", "patch"] };
+
 /**
  * The permissions to change the pod templates of the namespace's StatefulSets, and to record which versions can no
  * longer read the data.
  */
 const upgradeRules: k8s.types.input.rbac.v1.PolicyRule[] = [
-  { apiGroups: ["apps"], resources: ["statefulsets"], verbs: ["get", "patch"] },
+  statefulSetRule,
   dataRecordRule,
   { apiGroups: [""], resources: ["pods"], verbs: ["patch"] }, // A new pod waits until its scheduling gate is removed.
   { apiGroups: [""], resources: ["pods/log"], verbs: ["get"] }, // Logs signal a planned stop, and explain a crash.
@@ -230,6 +238,7 @@ const faultRules: k8s.types.input.rbac.v1.PolicyRule[] = [
   { apiGroups: [""], resources: ["pods/exec"], verbs: ["create", "get"] }, // Crash faults run a command in the pod.
   { apiGroups: [""], resources: ["pods/resize"], verbs: ["patch"] }, // Slowdown faults lower the CPU limit.
   { apiGroups: [""], resources: ["configmaps"], verbs: ["get"] },
+  { apiGroups: [""], resources: ["events"], verbs: ["watch"] }, // Only events show that a probe restarted a container.
 ];
 
 /** Grants a ServiceAccount permissions in its namespace by creating a Role and a RoleBinding. */

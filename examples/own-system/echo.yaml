@@ -11,3 +11,4 @@ faults:
 objectives:
   - { metric: success_ratio, min: 0.95 }
   - { metric: words, min: 1000 }
+card: { add: [rolling-restart, stop-all, evict] } # `orrery check` also tests planned restarts

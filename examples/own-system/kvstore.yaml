@@ -20,3 +20,4 @@ workload:
 objectives:
   - { metric: lost_transactions, max: 0 }
   - { metric: duplicate_transactions, max: 100 } # The application has no replay protection.
+card: { add: [rolling-restart, stop-all, evict] } # `orrery check` also tests planned restarts

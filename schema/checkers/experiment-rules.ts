@@ -12,6 +12,12 @@ type Advice = Pick<ValidationFinding, "rule" | "fix">;
 
 /** The optional hooks with which a built-in checker validates and plans an experiment. */
 export interface ExperimentRules extends RegisteredChecker {
+  /** Returns false for an experiment to which an opt-in checker does not apply, although it applies to the system. */
+  isEnabled?(experiment: Pick<Experiment, "faults">): boolean;
+  /** Returns false if a metric has no value with these faults. A study that replaces the faults then drops its objectives. */
+  measuresWith?(metric: string, faults: readonly { readonly kind: FaultKind }[]): boolean;
+  /** Returns the checker's objectives for a standard scenario in which the network may halt for at most `haltMs`. */
+  scenarioObjectives?(kind: FaultKind, haltMs: number): readonly Readonly<Record<string, string | number>>[];
   /** Returns the number of operations that an objective needs, given the number that the load is expected to have. */
   operationsNeeded?(expected: number, experiment: Experiment): number;
   /** Explains why no run of the experiment could judge an objective. `place` is the path of the objective. */
@@ -45,6 +51,10 @@ export interface ExperimentRules extends RegisteredChecker {
 
 /** Returns the experiment rules of the checkers that apply to a system. */
 export const experimentRulesOf = (system: AnySystem): readonly ExperimentRules[] => checkersOf(system);
+
+/** Returns false if a checker applies to the system of an experiment, but not to the experiment. */
+export const isEnabledFor = (checker: ExperimentRules, experiment: Experiment): boolean =>
+  checker.isEnabled?.(experiment) ?? true;
 
 /** Returns the experiment rules of the checker that computes a metric, if there is one. */
 export const rulesOfMetric = (metric: Metric | undefined): ExperimentRules | undefined => metric?.checker;

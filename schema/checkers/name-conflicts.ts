@@ -1,5 +1,7 @@
 import type { ValidationFinding } from "../advice/fixes.ts";
+import type { Experiment } from "../experiment.ts";
 import { propertiesOf, type RegisteredChecker } from "./definition.ts";
+import { isEnabledFor } from "./experiment-rules.ts";
 import type { MeasuredSystem } from "./measured-system.ts";
 import { addedCheckersOf, checkersOf } from "./registry.ts";
 
@@ -19,8 +21,8 @@ export function takenName(
 }
 
 /** Finds the custom checkers that use a name of a built-in checker that the experiment enables. */
-export function nameConflicts(system: MeasuredSystem): ValidationFinding[] {
-  const enabled = checkersOf(system).filter(({ isOptIn }) => isOptIn);
+export function nameConflicts(experiment: Experiment, system: MeasuredSystem): ValidationFinding[] {
+  const enabled = checkersOf(system).filter((checker) => checker.isOptIn && isEnabledFor(checker, experiment));
   const metrics = enabled.flatMap((one) => Object.keys(one.metrics));
   return addedCheckersOf(system).flatMap((checker) => {
     const property = Object.keys(propertiesOf(checker)).find((name) =>

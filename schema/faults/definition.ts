@@ -13,7 +13,9 @@ export type FaultNeed =
   | "x86-64" // The agents patch or trace processes, which they support on this architecture only.
   | "packet-duplication" // The nodes' kernels have the nftables statement `dup`.
   | "own-file-system" // Each volume has a separate file system.
-  | "volume-deletion"; // The conductor may delete PersistentVolumeClaims.
+  | "volume-deletion" // The conductor may delete PersistentVolumeClaims.
+  | "rollout" // The conductor may annotate the pod templates, so that the controller replaces every pod of a StatefulSet.
+  | "eviction"; // The conductor may evict pods.
 
 /** The properties of a fault kind that shared code reads instead of comparing names. */
 export interface FaultTraits {
@@ -28,6 +30,10 @@ export interface FaultTraits {
   readonly isAway?: boolean;
   /** A new pod replaces the member's pod, unless the fault names a container. */
   readonly isReplaced?: boolean;
+  /** The member shuts down as in production: its hooks run, and it gets SIGTERM and its grace period. */
+  readonly isGraceful?: boolean;
+  /** Kubernetes decides when each member stops, so a member may be unaffected long after the fault has started. */
+  readonly isGradual?: boolean;
   /** The member restarts without its in-memory state, or without its volumes as well. */
   readonly erases?: "memory" | "volumes";
   /** The member restarts with damaged data, which only the other members can repair. */
@@ -63,6 +69,8 @@ export interface FaultDefinition<Fields extends Shape = Shape> extends FaultTrai
 export interface MemberFaultDefinition<Fields extends Shape, Stored extends Shape> extends FaultDefinition<Fields> {
   /** Why the fault cannot be limited to one container. Without this field, the fault accepts `container`. */
   readonly hitsWholePod?: string;
+  /** True if the fault targets all members unless it has a `target`. */
+  readonly targetsAllByDefault?: boolean;
   /** The parameters as the run specification and the evidence store them. `for` is always stored, as `forMs`. */
   readonly stored?: Stored;
   /** Converts the fields to the stored parameters. Without this function, the fields are stored unchanged. */

@@ -3,7 +3,8 @@ import { hasAffectedLinks } from "../links/link-set.ts";
 import { linkChoiceSchema, linkGroupsSchema, linkSchema, linkShapeSchema } from "../links/links.ts";
 import { ordinalsSchema, topologySelectorSchemas } from "../placement/zones.ts";
 import { diskActivitySchema } from "./crash-points.ts";
-import { faultKinds, storedParameters } from "./faults.ts";
+import { faultKinds, faultTraits, storedParameters } from "./faults.ts";
+import { gradualEvidence, plannedMemberEvidence } from "./planned-evidence.ts";
 import { plannedFaultEventSchema } from "./sequences.ts";
 
 export const faultTarget = z.union([
@@ -63,6 +64,7 @@ export const faultEvidenceSchema = z.strictObject({
   height: z.strictObject({ wanted: z.int(), seen: z.int().nullable() }).optional(),
   /** For an upgrade with a proposal: the time at which the proposal was seen to have passed. */
   proposedAtMs: z.number().optional(),
+  ...gradualEvidence,
   plannedAtMs: z.number(),
   actedAtMs: z.number().nullable(),
   /** True only if the requested effect was observed. */
@@ -172,15 +174,16 @@ export const faultEvidenceSchema = z.strictObject({
       /** The container's exit code, and the number of OOM kills in the pod. Only cgroup v2 counts OOM kills. */
       exitCode: z.int().optional(),
       oomKills: z.int().optional(),
+      ...plannedMemberEvidence,
       /** The member's container restart count before the fault, for faults that keep the pod. */
       restarts: z.int().optional(),
       /**
        * The time when the fault took effect. For a kill, the pod was gone. For a pause, the member stopped responding.
        * For a slowdown, the pod status showed the limit. For a membership change, the member was asked to join or leave.
-       * For an upgrade, the member stopped serving.
+       * For an upgrade, the member stopped serving. For a planned restart, the pod began to terminate.
        */
       goneAtMs: z.number().nullable(),
-      /** The UID of the replacement pod. Set only after a kill or an upgrade. */
+      /** The UID of the replacement pod. Set only if the fault replaces pods. */
       replacementUid: z.string().nullable(),
       /**
        * The time when the member recovered: its replacement became ready, it responded again after a pause, its CPU
@@ -205,6 +208,10 @@ export function startOfFault({ actedAtMs, members }: Pick<FaultEvidence, "actedA
   const times = [actedAtMs, ...members.map(({ down }) => down?.fromMs)].flatMap((atMs) => atMs ?? []);
   return times.length === 0 ? null : Math.min(...times);
 }
+
+/** Returns when a fault first affected one of its members, or null if it never did. */
+export const startAtMember = (fault: FaultEvidence, { goneAtMs }: FaultEvidence["members"][number]): number | null =>
+  faultTraits[fault.kind]?.isGradual ? goneAtMs : startOfFault(fault);
 
 /** Returns when all links were restored or all members had recovered from a fault, or null if this was not observed. */
 export function endOfFault(fault: FaultEvidence): number | null {

@@ -161,9 +161,13 @@ const container = z
     description: `The only container to hit in each pod, for ${containerFaultKinds.join(", ")} in a custom network. Default: all containers.`,
   });
 
-function memberFault<Kind extends MemberFaultKind>(kind: Kind, target: ReturnType<typeof targetSchema>) {
+type Target = ReturnType<typeof targetSchema>;
+type TargetOf<Kind extends MemberFaultKind> = Kind extends "rolling-restart" ? z.ZodPrefault<Target> : Target;
+
+function memberFault<Kind extends MemberFaultKind>(kind: Kind, required: Target) {
   const fields: Members[Kind]["fields"] = memberFaults[kind].fields;
-  const { description } = memberFaults[kind];
+  const { description, targetsAllByDefault } = memberFaults[kind];
+  const target = (targetsAllByDefault ? required.prefault({ share: 1 }) : required) as TargetOf<Kind>;
   return z
     .strictObject({ ...faultTimingFields, ...fields, kind: z.literal(kind), target, container })
     .meta({ description });

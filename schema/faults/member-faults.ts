@@ -271,8 +271,63 @@ const corrupt = define({
   search: { rank: 1, isOptIn: true }, // A correct member may refuse to start afterward.
 });
 
+const plannedTraits = {
+  ...restartTraits,
+  state: "stopping",
+  hitsWholePod: "Kubernetes stops all containers of a pod together",
+  isGraceful: true,
+  canLoseData: true,
+  search: { rank: 0, isOptIn: true }, // A search that an earlier version has started must keep its faults.
+} as const;
+
+const rollingRestart = define({
+  description:
+    "Restart the StatefulSets of the targets, as `kubectl rollout restart` does. Kubernetes replaces all their pods with each StatefulSet's own strategy and probes.",
+  fields: {},
+  ...plannedTraits,
+  targetsAllByDefault: true,
+  done: "restarted in turn",
+  label: () => "rolling restart",
+  isGradual: true,
+  needs: ["rollout", "pod-exec"],
+});
+
+const stop = define({
+  description: "Shut members down gracefully, all at once. Kubernetes starts new pods on the same volumes.",
+  fields: downtime,
+  ...plannedTraits,
+  done: "stopped",
+  needs: ["pod-exec"],
+});
+
+const evict = define({
+  description:
+    "Evict pods through the Eviction API, as `kubectl drain` does. An eviction waits until the disruption budgets allow it.",
+  fields: {},
+  ...plannedTraits,
+  done: "evicted",
+  label: () => "eviction",
+  isGradual: true,
+  needs: ["eviction", "pod-exec"],
+});
+
 /** All fault kinds that target members. README.md describes how to add one. */
-export const memberFaults = { kill, pause, slow, rewire, wipe, power, clock, disk, memory, start, corrupt };
+export const memberFaults = {
+  kill,
+  pause,
+  slow,
+  rewire,
+  wipe,
+  power,
+  clock,
+  disk,
+  memory,
+  start,
+  corrupt,
+  "rolling-restart": rollingRestart,
+  stop,
+  evict,
+};
 
 type Definitions = typeof memberFaults;
 export type CrashKind = {

@@ -14,6 +14,18 @@ export const maxMemberPods = 1_000;
  */
 export const upgradedLabels = { "app.kubernetes.io/managed-by": "conductor" };
 
+/** An event that Kubernetes has reported about a pod. Repetitions of a warning share one entry. */
+const podEventSchema = z.strictObject({
+  atMs: z.number(),
+  /** The time of the latest repetition. */
+  lastAtMs: z.number(),
+  /** The reason from Kubernetes, such as `Unhealthy` or `Killing`. */
+  reason: z.string(),
+  container: z.string().optional(),
+  message: z.string(),
+});
+export type PodEvent = z.output<typeof podEventSchema>;
+
 /**
  * A network pod as the conductor observed it, from when the last worker joined until all workers finished. A
  * replacement pod has a separate record. Times are Unix milliseconds on the conductor's clock.
@@ -34,6 +46,8 @@ export const podRecordSchema = z.strictObject({
       endedBefore: z.int().min(0),
       /** The time since which the container has not been ready. Absent if it is ready. */
       unreadySinceMs: z.number().optional(),
+      /** What the probes that can restart the container do, such as `GET /health`. Absent if it has none. */
+      probes: z.strictObject({ liveness: z.string().optional(), startup: z.string().optional() }).optional(),
     }),
   ),
   /** The latest periods in which a container of a pod that had been ready was not. Absent if there was none. */
@@ -47,6 +61,19 @@ export const podRecordSchema = z.strictObject({
    */
   goneAtMs: z.number().nullable(),
   goneBecause: z.string().nullable(),
+  /**
+   * The termination of a deleted pod, which starts at `goneAtMs`. `endedAtMs` is the time when the kubelet reported that
+   * all its containers had exited, or null if it did not.
+   */
+  shutdown: z
+    .strictObject({
+      graceMs: z.number(),
+      endedAtMs: z.number().nullable(),
+      exits: z.array(z.strictObject({ container: z.string(), exitCode: z.int(), reason: z.string() })),
+    })
+    .optional(),
+  /** The warnings of Kubernetes about the pod, and its restarts of containers. Absent if there were none. */
+  events: z.array(podEventSchema).optional(),
   /**
    * The scheduler's reason for finding no node, and the time when the pod was finally scheduled. Absent if the pod
    * never had to wait.

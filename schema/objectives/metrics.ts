@@ -88,7 +88,9 @@ function parseRunMetric(
 ): Metric | undefined {
   const [subject = "", ...scopes] = name.split(".");
   const ofSystem = entryOf(system.metrics, subject);
-  const checker = ofSystem === undefined ? checkers.find(({ metrics }) => Object.hasOwn(metrics, subject)) : undefined;
+  // A custom checker comes last, and may use the names of a built-in checker that the experiment does not enable.
+  const checker =
+    ofSystem === undefined ? checkers.findLast(({ metrics }) => Object.hasOwn(metrics, subject)) : undefined;
   const definition = ofSystem ?? entryOf(checker?.metrics ?? runMetrics, subject);
   if (definition === undefined || scopes.length > 2 || !scopes.every((scope) => definition.scopes?.includes(scope)))
     return undefined;

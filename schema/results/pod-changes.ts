@@ -1,6 +1,7 @@
 import { faultTraits, replacesPods } from "../faults/faults.ts";
 import { isReadyPod, type PodRecord } from "../network/member-pods.ts";
 import type { FaultEvidence, RunSpec } from "../run/spec.ts";
+import { type ProbeRestart, probeRestartOf, probeRestartText } from "./probe-restarts.ts";
 import type { ConductorResult } from "./run-files.ts";
 import type { PodChange } from "./summary.ts";
 import { secondStartsOf } from "./upgrades.ts";
@@ -75,6 +76,8 @@ export interface CrashExit extends Readonly<PodRecord["ends"][number]> {
   readonly needsPanic: boolean;
   /** True if the pod was ready when it was last seen, or was replaced. */
   readonly hasRecovered: boolean;
+  /** The probe for which the kubelet stopped the container. */
+  readonly probe?: ProbeRestart | undefined;
   /** The fault or upgrade from which the pod was still starting. */
   readonly restart?: { readonly fault: FaultEvidence; readonly stoppedAtMs: number };
 }
@@ -102,6 +105,7 @@ export function crashExits({ conductor }: ConductorRecord): CrashExit[] {
       return {
         ...end,
         pod,
+        probe: probeRestartOf(record, end),
         previousExitAtMs: previous?.atMs ?? restart?.stoppedAtMs ?? -Infinity,
         isCounted: causes.length === 0,
         needsPanic: others.length > 0 || (causes.length > 0 && end.atMs < (readyAtMs ?? 0)),
@@ -184,7 +188,9 @@ function containerExitChanges(record: PodRecord, faults: readonly FaultEvidence[
     const { container, atMs, exitCode, reason } = end;
     const isHit = caused.has(end);
     const by = isHit ? "fault" : lostContainerReasons.includes(reason) ? "others" : "itself";
-    return { pod, atMs, by, what: `container ${container} ended: ${reason}, exit code ${exitCode}` };
+    const probe = probeRestartOf(record, end);
+    const what = probe === undefined ? `ended: ${reason}, exit code ${exitCode}` : probeRestartText(probe);
+    return { pod, atMs, by, what: `container ${container} ${what}` };
   });
 }
 
@@ -196,7 +202,9 @@ function podDeletionChanges(
   const { pod, uid, revision, seenAtMs, goneAtMs: atMs, goneBecause: why } = record;
   if (atMs === null) return [];
   const next = pods.find((other) => other.pod === pod && other.seenAtMs >= atMs && other.uid !== uid);
-  const hasNewRevision = next !== undefined && next.revision !== revision;
+  // A rolling restart changes the revision, but no setting.
+  const sameRevisions = [revision, ...faults.flatMap(({ revisions = [] }) => revisions)];
+  const hasNewRevision = next !== undefined && !sameRevisions.includes(next.revision);
   const isIntended = faults.some((fault) => {
     const { kind, actedAtMs, replicas = 0, members } = fault;
     const { changes } = faultTraits[kind];

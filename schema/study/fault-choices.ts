@@ -4,7 +4,7 @@ import { InputError } from "../errors.ts";
 import { type Experiment, schemaFor } from "../experiment.ts";
 import { crossFieldProblems, supportsFault } from "../experiment-problems.ts";
 import { crashPointFields } from "../faults/crash-points.ts";
-import { faultTraits, type WrittenFaultKind } from "../faults/faults.ts";
+import { faultTraits, kindNeeds, type WrittenFaultKind } from "../faults/faults.ts";
 import { linkFaultKinds, linkFaults } from "../faults/link-faults.ts";
 import { withDeadline } from "../faults/timing.ts";
 import { isNode, type JsonSchema, schemaNodesAt, writtenJsonSchema } from "../json-schema.ts";
@@ -29,6 +29,8 @@ export interface FaultChoice {
   /** True if no member runs during the fault, so that no other fault can be nested in it. */
   readonly stopsAllMembers?: boolean;
   readonly separatesTwins?: boolean;
+  /** The number of members, if Kubernetes restarts them one after another. */
+  readonly turns?: number;
   /** The longest wait for the fault's crash point. */
   readonly waitMs?: number;
   /** The same fault without its crash point. */
@@ -49,6 +51,10 @@ interface TargetChoice {
   readonly crashRank?: number;
   readonly fields: Readonly<Record<string, unknown>>;
   readonly isAllMembers?: boolean;
+  /** The number of pods, if there are several. */
+  readonly count?: number;
+  /** True if the target is a whole StatefulSet other than that of the members. */
+  readonly isWholeGroup?: boolean;
   /** The network can survive if these members lose their data. */
   readonly mayForget?: boolean;
   /** True if the pods have volumes. Set only if that can differ from the members. */
@@ -85,10 +91,12 @@ export function faultChoices(experiment: Experiment, kinds?: readonly WrittenFau
   return (typeof kinds === "object" ? kinds : defaultKinds).flatMap((kind) => {
     const { fields, required } = fieldsOf(nodes, kind);
     const { erases, damagesFiles, search, startsLate = false, canLoseData, isReplaced, isAway } = faultTraits[kind];
+    const { isGradual } = faultTraits[kind];
     const forgets = ({ hasVolume = isKept }: TargetChoice): boolean =>
       startsLate || damagesFiles || erases === "volumes" || (erases === "memory" && !hasVolume);
     const lasts = required.includes("for");
     const found = places[startsLate ? "late" : "target" in fields ? "target" : "links"]
+      .filter((place) => !kindNeeds(kind, "rollout") || place.isAllMembers || place.isWholeGroup)
       .filter((place) => (!forgets(place) || place.mayForget) && (!place.separatesTwins || canLoseData))
       .flatMap((place) =>
         parameterVariants(fields).map(({ name, own }): FaultChoice => {
@@ -100,6 +108,7 @@ export function faultChoices(experiment: Experiment, kinds?: readonly WrittenFau
             lasts,
             ...(!lasts && "for" in fields && (system.hasBlocks || (isKept && !forgets(place))) && { mayLast: true }),
             ...(isAway && place.isAllMembers && { stopsAllMembers: true }),
+            ...(isGradual && { turns: place.count ?? 1 }),
             ...(place.name === soleRole && members > 1 && { anyOf: members }),
             ...(place.separatesTwins && { separatesTwins: true }),
             rank: (canLoseData && isReplaced ? (place.crashRank ?? place.rank) : place.rank) + 2 * search.rank,
@@ -190,7 +199,7 @@ function memberTargets({ network }: Experiment, system: AnySystem): TargetChoice
       };
     }),
     ...(system.validators && system.hasBlocks ? ["under 1/3", "over 1/3"] : []).map((weight) => {
-      return { name: `${weight} of the weight`, rank: 2, fields: { target: { weight } } };
+      return { name: `${weight} of the weight`, rank: 2, count: majority, fields: { target: { weight } } };
     }),
     ...[...new Set([majority, members])]
       .filter((count) => count > 1)
@@ -203,6 +212,7 @@ function memberTargets({ network }: Experiment, system: AnySystem): TargetChoice
           rank: 3,
           crashRank: isAllMembers ? 1 : 2,
           isAllMembers,
+          count,
           fields: { target: { ordinals: first(count) } },
         };
       }),
@@ -225,8 +235,18 @@ const searchedGroups = (experiment: Experiment): PodGroup[] =>
 function groupTargets({ name: group, replicas, followsChain: mayForget, hasVolume }: PodGroup): TargetChoice[] {
   const one = { name: `group ${group}`, rank: 1, mayForget, hasVolume, fields: { target: { group, count: 1 } } };
   return replicas === 1
-    ? [one]
-    : [one, { ...one, name: `all of group ${group}`, rank: 2, fields: { target: { group } } }];
+    ? [{ ...one, isWholeGroup: true }]
+    : [
+        one,
+        {
+          ...one,
+          name: `all of group ${group}`,
+          rank: 2,
+          count: replicas,
+          isWholeGroup: true,
+          fields: { target: { group } },
+        },
+      ];
 }
 
 const groupLinkTarget = ({ name: group }: PodGroup): TargetChoice => ({

@@ -1,6 +1,9 @@
 /** The objectives and observations of an experiment that still apply when a study replaces its faults. */
+import { rulesOfMetric } from "../checkers/experiment-rules.ts";
 import { checkersOf, strictViolationOf } from "../checkers/registry.ts";
 import type { Experiment } from "../experiment.ts";
+import type { FaultKind } from "../faults/faults.ts";
+import { parseMetric } from "../objectives/metrics.ts";
 import type { Objective } from "../objectives/objectives.ts";
 import { systemOf } from "../systems/index.ts";
 
@@ -13,12 +16,22 @@ export type WrittenObjective = Readonly<Record<string, string | number>>;
 /** Without this objective, a run in which most requests were sent during a fault would fail. */
 export const anySuccessRatio: WrittenObjective = { metric: "success_ratio", min: 0 };
 
-/** Returns the objectives that must hold despite faults. Any fault worsens latencies, rates and success ratios. */
-export function faultIndependentObjectives(experiment: Experiment): Objective[] {
+/**
+ * Returns the objectives that must hold despite faults. Any fault worsens latencies, rates and success ratios.
+ *
+ * @param faults The faults that every run is certain to have
+ */
+export function faultIndependentObjectives(
+  experiment: Experiment,
+  faults: readonly { readonly kind: FaultKind }[] = [],
+): Objective[] {
+  const isMeasured = (metric: string): boolean =>
+    rulesOfMetric(parseMetric(metric, systemOf(experiment.network)))?.measuresWith?.(metric, faults) ?? true;
   const isStrict = (metric: string): boolean =>
     strictViolationOf(metric, checkersOf(systemOf(experiment.network))) !== undefined;
   return experiment.objectives.filter(
-    ({ kind, metric }) => /count|value/.test(kind) || isStrict(metric) || holdsDuringFaults(metric, experiment),
+    ({ kind, metric }) =>
+      isMeasured(metric) && (/count|value/.test(kind) || isStrict(metric) || holdsDuringFaults(metric, experiment)),
   );
 }
 

@@ -26,11 +26,15 @@ export function requiresProgress({ leavesQuorum, fault }: StandardScenario, expe
   return leavesQuorum === true && (!canBlockUsers || blockGapMetricOf(experiment) !== undefined);
 }
 
-/** Returns the bound on a halt. A stricter objective of the experiment replaces it. */
-export function haltObjective(experiment: Experiment, scale: number): WrittenObjective {
+/** Returns the bounds on a halt. A stricter objective of the experiment replaces the scenario's limit. */
+export function haltObjectives({ fault }: StandardScenario, experiment: Experiment, scale: number): WrittenObjective[] {
   const metric = haltMetricOf(experiment);
   const own = experiment.objectives.flatMap((one) => (one.metric === metric ? (one.max ?? []) : []));
-  return { metric, max: `${Math.min(toleratedHaltMs * scale, ...own) / 1000}s` };
+  const maxMs = Math.min(toleratedHaltMs * scale, ...own);
+  const ofCheckers = experimentRulesOf(systemOf(experiment.network)).flatMap(
+    (checker) => (fault && checker.scenarioObjectives?.(fault.kind, maxMs)) ?? [],
+  );
+  return [{ metric, max: `${maxMs / 1000}s` }, ...ofCheckers];
 }
 
 /**
@@ -42,9 +46,10 @@ export function haltObjective(experiment: Experiment, scale: number): WrittenObj
 export function keptObjectives(
   experiment: Experiment,
   measured: readonly string[],
-  hasFault: boolean,
+  fault: StandardScenario["fault"],
 ): WrittenObjective[] {
-  const independent = faultIndependentObjectives(experiment);
+  const hasFault = fault !== undefined;
+  const independent = faultIndependentObjectives(experiment, hasFault ? [fault] : []);
   const needsFault = (metric: string) => parseMetric(metric, systemOf(experiment.network))?.definition?.ofFaults;
   const shares = experiment.objectives.filter(
     ({ kind, metric, min }) =>

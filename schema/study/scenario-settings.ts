@@ -7,7 +7,7 @@ import { systemOf } from "../systems/index.ts";
 import { anySuccessRatio, minimalObserve } from "./fault-objectives.ts";
 import type { Settings } from "./record.ts";
 import {
-  haltObjective,
+  haltObjectives,
   keptObjectives,
   requiresProgress,
   stageObjectives,
@@ -60,8 +60,8 @@ export function standardSettings(scenario: StandardScenario, experiment: Experim
       ? downtimeStage(experiment, startMs + toleratedHaltMs * timing.scale, endMs)
       : undefined;
   const objectives = [
-    ...keptObjectives(experiment, measured, fault !== undefined),
-    ...(requiresProgress(scenario, experiment) ? [haltObjective(experiment, timing.scale)] : []),
+    ...keptObjectives(experiment, measured, fault),
+    ...(requiresProgress(scenario, experiment) ? haltObjectives(scenario, experiment, timing.scale) : []),
     ...(stage?.objectives ?? []),
     ...(fault ? [anySuccessRatio] : []),
   ];

@@ -3,11 +3,13 @@ import { basename, isAbsolute, join } from "node:path";
 import { yamlText } from "../advice/format-fix.ts";
 import { closestName, suggestionText } from "../advice/suggestion.ts";
 import { InputError, type Problem } from "../errors.ts";
+import type { Experiment } from "../experiment.ts";
 import { faultTraits, lateStartKinds, type WrittenFaultKind } from "../faults/faults.ts";
 import { fingerprintOf } from "../files/canonical-json.ts";
 import { type Changes, experimentLoader, type LoadedExperiment } from "../load.ts";
 import { systemOf } from "../systems/index.ts";
 import { parseDuration } from "../units.ts";
+import { optionalScenarios } from "./card-section.ts";
 import type { Settings } from "./record.ts";
 import { requiresProgress } from "./scenario-objectives.ts";
 import { type ScenarioTiming, standardSettings } from "./scenario-settings.ts";
@@ -45,7 +47,8 @@ export const isPath = (entry: string): boolean => /[./]/.test(entry);
 
 /**
  * Loads and validates the selected scenarios. If any standard scenario is selected, all are returned, and the others are
- * marked as skipped. A report card therefore always shows what it does not cover.
+ * marked as skipped. A report card therefore always shows what it does not cover. An optional scenario is returned only
+ * if the experiment adds it or the selection names it.
  *
  * @param load Loads the experiment of `base` with other overrides
  * @throws InputError
@@ -71,7 +74,10 @@ export async function loadScenarios(
   );
   const isSelected = (name: string): boolean =>
     name === baselineScenario || ((names.includes("standard") || names.includes(name)) && !skip.includes(name));
-  const all = standard.map((one) => (isSelected(one.name) ? one : { ...one, skipped: "it was not selected" }));
+  const disabled: readonly string[] = disabledScenarios(base.experiment);
+  const all = standard
+    .filter(({ name }) => !disabled.includes(name) || names.includes(name))
+    .map((one) => (isSelected(one.name) ? one : { ...one, skipped: "it was not selected" }));
   for (const path of scenarios.filter(isPath)) {
     const scenario = await loadScenarioFile(isAbsolute(path) ? path : join(folder, path), base);
     if (all.some(({ name }) => name === scenario.name)) {
@@ -82,6 +88,10 @@ export async function loadScenarios(
   }
   return all;
 }
+
+/** Returns the optional scenarios that an experiment does not add to its card. */
+export const disabledScenarios = ({ card }: Pick<Experiment, "card">) =>
+  optionalScenarios.filter((name) => !card?.add.includes(name));
 
 function requireKnown(names: readonly string[], known: readonly string[], place: Pick<Problem, "at" | "path">): void {
   const unknown = names.find((name) => !known.includes(name));

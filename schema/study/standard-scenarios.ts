@@ -16,6 +16,8 @@ export interface StandardScenario {
   readonly fault?: WrittenFault;
   /** The duration of the fault at scale 1. Without it, the members restart at once. */
   readonly forMs?: number;
+  /** The number of members that restart one after another. */
+  readonly turns?: number;
   /** True if a quorum is unaffected, so that the network must keep working during the fault. */
   readonly leavesQuorum?: boolean;
   /** True if operations must also succeed during the fault, once the tolerated halt is over. */
@@ -63,6 +65,7 @@ export function standardScenarios(network: Network): StandardScenario[] {
       leavesQuorum,
     },
     ...(weights.length > 1 ? outageScenarios(network) : []),
+    ...plannedScenarios(network),
     {
       name: "power-failure",
       description: "all members lose power, and the writes that they have not synced",
@@ -172,6 +175,37 @@ function outageScenarios(network: Network): StandardScenario[] {
       description: "all members crash and restart",
       fault: { kind: "kill", target: { share: 1 } },
       whyFatal,
+    },
+  ];
+}
+
+/** The rollout comes last, because its load is planned from the time that one member needs to stop and start. */
+function plannedScenarios(network: Network): StandardScenario[] {
+  const { weights } = memberQuorumOf(network);
+  const { name, target, leavesQuorum } = singleMemberOf(network);
+  const forgets = weights.length === 1 ? whyDataIsLost(network) : undefined;
+  return [
+    {
+      name: "evict",
+      description: `${name} is evicted, as when its node is drained`,
+      fault: { kind: "evict", target },
+      leavesQuorum,
+      whyFatal: leavesQuorum ? undefined : `a disruption budget may forbid it, because a quorum needs ${name}`,
+    },
+    {
+      name: "stop-all",
+      description: "all members shut down gracefully, and start again later",
+      fault: { kind: "stop", target: { share: 1 } },
+      forMs: durationsMs.brief,
+      whyFatal: whyDataIsLost(network),
+    },
+    {
+      name: "rolling-restart",
+      description: "Kubernetes restarts the members one at a time",
+      fault: { kind: "rolling-restart", target: { share: 1 } },
+      leavesQuorum: [...weights.keys()].every((ordinal) => hasQuorumWithout(network, [ordinal])),
+      turns: weights.length,
+      whyFatal: forgets,
     },
   ];
 }

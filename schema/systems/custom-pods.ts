@@ -6,7 +6,7 @@ import { assembledImage, assemblySchema } from "../images/assembled-image.ts";
 import { folderImage } from "../images/folder-image.ts";
 import { ingressFields } from "../network/ingress.ts";
 import { volumeSourceField } from "../saved/fields.ts";
-import { cpuSchema, sizeSchema } from "../units.ts";
+import { cpuSchema, durationSchema, sizeSchema } from "../units.ts";
 import { secretPath } from "./system.ts";
 
 /** The environment variable for each per-pod placeholder. Kubernetes substitutes its value when the pod starts. */
@@ -175,6 +175,35 @@ const firstContainerFields = {
       description: "Readiness check. By default, a member is ready when its first TCP port accepts connections.",
       examples: [{ get: "/health" }],
     }),
+  live: z
+    .strictObject({
+      get: z
+        .string()
+        .startsWith("/")
+        .meta({
+          description: "HTTP path that responds without an error while the program works.",
+          examples: ["/live"],
+        }),
+      port: z.string().optional().meta({ description: "Name of a port in `ports`. Default: the first TCP port." }),
+      every: durationSchema({ min: "1s", max: "10m" })
+        .prefault("10s")
+        .meta({ description: "Time between two requests, rounded up to seconds." }),
+      failures: z.int().min(1).max(1_000).default(3).meta({
+        description: "Number of failed requests in a row after which Kubernetes restarts the container.",
+        unit: "requests",
+      }),
+    })
+    .optional()
+    .meta({ description: "Liveness probe. By default, there is none.", examples: [{ get: "/live" }] }),
+  preStop: z
+    .array(plainText)
+    .min(1)
+    .optional()
+    .meta({
+      description:
+        "Command that Kubernetes runs in the container before it sends SIGTERM. It has no placeholders, and does not run in a crash.",
+      examples: [["sh", "/leave.sh"]],
+    }),
   metrics: z
     .strictObject({
       port: z.string().optional().meta({ description: "Name of a port in `ports`. Default: the first TCP port." }),
@@ -228,6 +257,8 @@ const furtherContainer = z.strictObject({
       "Readiness check. By default, the container is ready when its first TCP port accepts connections, or when it runs if it has none.",
     examples: [{ get: "/health" }],
   }),
+  live: firstContainerFields.live,
+  preStop: firstContainerFields.preStop,
   metrics: firstContainerFields.metrics,
 });
 
@@ -242,6 +273,12 @@ const initContainer = z.strictObject({
 /** The fields shared by the members and all other pod groups. */
 export const podFields = {
   ...firstContainerFields,
+  gracePeriod: durationSchema({ min: "2s", max: "1h" })
+    .optional()
+    .meta({
+      description: "Time that a pod has to shut down before it is killed, rounded up to seconds. Default: 30s.",
+      examples: ["2m"],
+    }),
   containerName: containerName.optional().meta({
     description: "Name of the pod's first container. Default: `member`, or the name of the group.",
     examples: ["execution"],

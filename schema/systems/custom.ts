@@ -337,7 +337,7 @@ const operationProblems = (section: Section): ValidationFinding[] =>
     },
   );
 
-/** Finds requests, readiness checks and metrics that have no TCP port. */
+/** Finds requests, probes and metrics that have no TCP port. */
 function portProblems(section: Section): ValidationFinding[] {
   const { chain } = section;
   // The requests of a preset inherit `chain.port`, so a mistake there is reported only once.
@@ -348,8 +348,9 @@ function portProblems(section: Section): ValidationFinding[] {
     ? [...new Set([undefined, chain.to])].map((group) => ["chain", chain, group] as const)
     : [];
   const named = [
-    ...containersIn(section).flatMap(({ place, ready, metrics, ports }) => [
+    ...containersIn(section).flatMap(({ place, ready, live, metrics, ports }) => [
       [`${place}.ready`, ready, ports] as const,
+      [`${place}.live`, live, ports] as const,
       [`${place}.metrics`, metrics, ports] as const,
     ]),
     ...[...own, ...ofPreset].flatMap(([place, request, group]) => {

@@ -67,6 +67,11 @@ export class FaultSequence {
     return restarts.sort((one, other) => (other.readyAtMs ?? 0) - (one.readyAtMs ?? 0))[0]?.pod;
   }
 
+  /** Returns the heights of the pods that follow the chain and respond. */
+  async heights(): Promise<ReadonlyMap<string, number>> {
+    return await this.#heights(comparedPods(this.#context.spec.endpoints));
+  }
+
   async #observe(awaited: PlannedFaultEvent, limitMs: number): Promise<boolean> {
     const { event } = awaited;
     const isReached = event === "started" || event === "leader-changed" ? hasTakenEffect : hasEnded;

@@ -1,4 +1,5 @@
 import { formatNameList } from "../../schema/errors.ts";
+import { kindNeeds } from "../../schema/faults/faults.ts";
 import { podChanges } from "../../schema/results/pod-changes.ts";
 import type { RunSpec } from "../../schema/run/spec.ts";
 import type { RunState } from "./result-store.ts";
@@ -10,15 +11,20 @@ const groupByMessage = (all: readonly { readonly pod: string; readonly what: str
   );
 
 /**
- * Returns a notice for each eviction so far and for each pod that cannot be scheduled, with the reason from Kubernetes.
+ * Returns a notice for each unplanned eviction so far and for each pod that cannot be scheduled, with the reason from Kubernetes.
  */
-export const podNoticesOf = ({ pods }: Pick<RunState, "pods">): string[] =>
-  groupByMessage(
-    pods.flatMap(({ pod, node, goneBecause, unschedulable }) => [
-      ...(goneBecause === null ? [] : [{ pod, what: `removed from node ${node} (${goneBecause})` }]),
+export function podNoticesOf({ pods, faults }: Pick<RunState, "pods" | "faults">): string[] {
+  const evictions = faults.filter(({ kind }) => kindNeeds(kind, "eviction"));
+  const planned = new Set(evictions.flatMap(({ members }) => members.map(({ uid }) => uid)));
+  return groupByMessage(
+    pods.flatMap(({ pod, uid, node, goneBecause, unschedulable }) => [
+      ...(goneBecause === null || planned.has(uid)
+        ? []
+        : [{ pod, what: `removed from node ${node} (${goneBecause})` }]),
       ...(unschedulable?.untilMs === null ? [{ pod, what: `cannot be scheduled (${unschedulable.reason})` }] : []),
     ]),
   );
+}
 
 /**
  * Describes the first pod change from outside the experiment that makes the run invalid. The verdict applies the same

@@ -49,6 +49,21 @@ export const podListSchema = z.object({ items: z.array(podSchema) });
 export const versionedSchema = z.object({ metadata: z.object({ resourceVersion: z.string() }) });
 export const watchEventSchema = z.object({ type: z.string(), object: z.unknown() });
 export type WatchEvent = z.output<typeof watchEventSchema>;
+export const eventSchema = z.object({
+  type: z.string().optional(),
+  reason: z.string().default(""),
+  message: z.string().default(""),
+  /** The time of the latest occurrence, rounded down to a second. */
+  lastTimestamp: z.string().nullish(),
+  eventTime: z.string().nullish(),
+  involvedObject: z.object({ uid: z.string().optional(), fieldPath: z.string().optional() }),
+});
+export type KubernetesEvent = z.output<typeof eventSchema>;
+/** The body of a refused request. */
+export const statusSchema = z.object({
+  message: z.string(),
+  details: z.object({ causes: z.array(z.object({ message: z.string() })).optional() }).optional(),
+});
 export const nodeListSchema = z.object({
   items: z.array(
     z.object({
@@ -84,10 +99,13 @@ const templateContainer = z.looseObject({
   image: z.string(),
   volumeMounts: z.array(z.looseObject({ name: z.string() })).optional(),
 });
-/** The parts of a StatefulSet that upgrades read. The pod spec keeps all its fields, because it is written back. */
+/** The parts of a StatefulSet that upgrades and rolling restarts read. The pod spec keeps all its fields, because it is written back. */
 export const statefulSetSchema = z.object({
   metadata: z.object({ generation: z.int() }),
   spec: z.object({
+    updateStrategy: z
+      .object({ type: z.string().optional(), rollingUpdate: z.object({ partition: z.int().optional() }).optional() })
+      .optional(),
     template: z.object({
       metadata: z.object({ labels: z.record(z.string(), z.string()) }),
       spec: z.looseObject({

@@ -7,7 +7,9 @@ import { execWithResult } from "./exec-result.ts";
 import {
   claimSchema,
   configMapSchema,
+  eventSchema,
   type Kubelet,
+  type KubernetesEvent,
   type LabelSelector,
   type LoggedLine,
   type LogRequest,
@@ -20,12 +22,15 @@ import {
   type StatefulSet,
   scaleSchema,
   statefulSetSchema,
+  statusSchema,
   versionedSchema,
   type WatchEvent,
   watchEventSchema,
 } from "./kubernetes-objects.ts";
 import { type ContainerCpu, isGated, type Pod, type PodObject, podOf, podSchema, versionKey } from "./pod.ts";
 import { linesOf, loggedLines } from "./response-lines.ts";
+
+type PodIdentity = Pick<Pod, "name" | "uid">;
 
 const networkChaosApi = "chaos-mesh.org/v1alpha1";
 /** A watch that has no events for this long is restarted, in case its connection is dead. */
@@ -74,11 +79,8 @@ export class Kubernetes {
   async lastState(namespace: string, { name, uid }: Pod, signal: AbortSignal): Promise<Pod | undefined> {
     let last: Pod | undefined;
     do {
-      for await (const { type, object } of this.#watchPods(
-        namespace,
-        { fieldSelector: `metadata.name=${name}` },
-        signal,
-      )) {
+      const changes = this.#watch(namespace, "pods", { fieldSelector: `metadata.name=${name}` }, signal);
+      for await (const { type, object } of changes) {
         if (type === "ERROR") break; // The server ends a watch that falls too far behind.
         const pod = podOf(podSchema.parse(object));
         if (pod.uid === uid) last = pod;
@@ -104,9 +106,18 @@ export class Kubernetes {
    * minutes.
    */
   async *podChanges(namespace: string, version: string, signal: AbortSignal): AsyncGenerator<PodChange> {
-    for await (const { type, object } of this.#watchPods(namespace, { resourceVersion: version }, signal)) {
+    for await (const { type, object } of this.#watch(namespace, "pods", { resourceVersion: version }, signal)) {
       if (type === "ERROR") return; // The watch fell behind, or the resource version is too old.
       yield { pod: podSchema.parse(object), isDeleted: type === "DELETED" };
+    }
+  }
+
+  /** Yields the stored events about pods, and then each new or repeated one, until the server closes the connection. */
+  async *podEvents(namespace: string, signal: AbortSignal): AsyncGenerator<KubernetesEvent> {
+    const changes = this.#watch(namespace, "events", { fieldSelector: "involvedObject.kind=Pod" }, signal);
+    for await (const { type, object } of changes) {
+      if (type === "ERROR") return;
+      if (type !== "DELETED") yield eventSchema.parse(object);
     }
   }
 
@@ -132,13 +143,14 @@ export class Kubernetes {
     yield* loggedLines(await this.#server.stream(path, `the log of ${pod}`, signal, 0));
   }
 
-  async *#watchPods(
+  async *#watch(
     namespace: string,
+    resource: "pods" | "events",
     which: Readonly<Record<string, string>>,
     signal: AbortSignal,
   ): AsyncGenerator<WatchEvent> {
-    const path = `/api/v1/namespaces/${namespace}/pods?${new URLSearchParams({ watch: "true", ...which })}`;
-    const body = await this.#server.stream(path, `watching pods of ${namespace}`, signal, watchIdleTimeoutMs);
+    const path = `/api/v1/namespaces/${namespace}/${resource}?${new URLSearchParams({ watch: "true", ...which })}`;
+    const body = await this.#server.stream(path, `watching ${resource} of ${namespace}`, signal, watchIdleTimeoutMs);
     for await (const { text, isUnterminated } of linesOf(body)) {
       if (!isUnterminated) yield watchEventSchema.parse(JSON.parse(text));
     }
@@ -152,7 +164,7 @@ export class Kubernetes {
    * @param isGraceful Use the pod's own grace period instead, as a rollout does
    * @returns false if the pod no longer exists, or a different pod has its name
    */
-  async delete(namespace: string, { name, uid }: Pod, isGraceful = false): Promise<boolean> {
+  async delete(namespace: string, { name, uid }: PodIdentity, isGraceful = false): Promise<boolean> {
     const response = await this.#call("DELETE", `/api/v1/namespaces/${namespace}/pods/${name}`, {
       kind: "DeleteOptions",
       apiVersion: "v1",
@@ -164,6 +176,28 @@ export class Kubernetes {
     }
     parseApiResponse(response, `deleting pod ${name}`);
     return true;
+  }
+
+  /**
+   * Asks the API server to evict the pod with this UID, as `kubectl drain` does.
+   *
+   * @returns the reason if a disruption budget forbids the eviction now, and undefined if the pod is being deleted or gone
+   */
+  async evict(namespace: string, { name, uid }: PodIdentity): Promise<string | undefined> {
+    const response = await this.#call("POST", `/api/v1/namespaces/${namespace}/pods/${name}/eviction`, {
+      apiVersion: "policy/v1",
+      kind: "Eviction",
+      metadata: { name },
+      deleteOptions: { preconditions: { uid } },
+    });
+    if (response.status === 404 || response.status === 409) return undefined;
+    // An overloaded server also answers 429, and a pod with several budgets gets 500.
+    if (response.status >= 300 && /disruption ?budget/i.test(response.text)) {
+      const { message, details } = statusSchema.parse(JSON.parse(response.text));
+      return details?.causes?.[0]?.message ?? message;
+    }
+    parseApiResponse(response, `evicting pod ${name}`);
+    return undefined;
   }
 
   /** Returns the UIDs of PersistentVolumeClaims by name. Claims that do not exist are omitted. */
@@ -275,6 +309,17 @@ export class Kubernetes {
   async changeStatefulSet(namespace: string, name: string, changes: object): Promise<void> {
     const path = `${statefulSetPath(namespace, name)}?fieldManager=pulumi-kubernetes`;
     parseApiResponse(await this.#call("PATCH", path, changes, strategicMerge), `changing StatefulSet ${name}`);
+  }
+
+  /**
+   * Sets the annotation of `kubectl rollout restart`. The field manager is not Pulumi's, so that the next deployment keeps
+   * the annotation and does not replace the pods again.
+   */
+  async restartStatefulSet(namespace: string, name: string, restartedAt: Date): Promise<void> {
+    const annotations = { "kubectl.kubernetes.io/restartedAt": restartedAt.toISOString() };
+    const path = `${statefulSetPath(namespace, name)}?fieldManager=orrery-rollout`;
+    const response = await this.#call("PATCH", path, { spec: { template: { metadata: { annotations } } } }, mergePatch);
+    parseApiResponse(response, `restarting StatefulSet ${name}`);
   }
 
   /** Returns the scale of a StatefulSet, or undefined if the StatefulSet does not exist. */

@@ -1,25 +1,18 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { log } from "../../nodes/shared/log.ts";
 import { messageOf } from "../../schema/errors.ts";
-import { isReadyPod, networkComponent, type PodRecord, type WatchedPods } from "../../schema/network/member-pods.ts";
+import { networkComponent, type PodRecord, type WatchedPods } from "../../schema/network/member-pods.ts";
 import type { RunSpec } from "../../schema/run/spec.ts";
 import type { Kubernetes } from "./kubernetes.ts";
 import type { PlacedPod } from "./kubernetes-objects.ts";
 import { pause } from "./pause.ts";
-import {
-  isGated,
-  isMemberContainer,
-  isReady,
-  longRunningContainers,
-  longRunningStatuses,
-  type Pod,
-  type PodObject,
-  podOf,
-  revisionOf,
-} from "./pod.ts";
+import { isGated, type Pod, type PodObject, podOf } from "./pod.ts";
+import { recordEvent } from "./pod-events.ts";
+import { newRecord, updatePodRecord } from "./pod-record.ts";
 
 /** The delay before a failed API request is retried. */
 const retryMs = 1_000;
+const maxEventRetryMs = 10_000;
 /** The number of attempts for the final pod listing. */
 const finalListAttempts = 5;
 /** Changes are saved together at this interval, because each save writes the records of all pods. */
@@ -28,7 +21,7 @@ const saveEveryMs = 250;
 const schedulingGraceMs = 5_000;
 
 export interface PodWatchDependencies {
-  readonly kubernetes: Pick<Kubernetes, "pods" | "podChanges">;
+  readonly kubernetes: Pick<Kubernetes, "pods" | "podChanges" | "podEvents">;
   /** Returns the current time in ms since the Unix epoch. */
   readonly now: () => number;
   /** Persists the records. Called shortly after each change, so that they survive a conductor restart. */
@@ -58,7 +51,7 @@ export class PodWatch {
     this.#records = records;
     this.#dependencies = dependencies;
     this.#byUid = new Map(records.map((record) => [record.uid, record]));
-    this.#watching = Promise.all([this.#watch(), this.#keepSaving()]).then(() => undefined);
+    this.#watching = Promise.all([this.#watch(), this.#watchEvents(), this.#keepSaving()]).then(() => undefined);
   }
 
   /**
@@ -137,6 +130,26 @@ export class PodWatch {
     }
   }
 
+  /** Events only explain what the pods' states show, so a failure of this watch does not invalidate the records. */
+  async #watchEvents(): Promise<void> {
+    const { signal } = this.#over;
+    const { kubernetes, now } = this.#dependencies;
+    await this.#listed.promise;
+    for (let delayMs = retryMs; !signal.aborted; await pause(delayMs, signal)) {
+      try {
+        for await (const event of kubernetes.podEvents(this.#members.namespace, signal)) {
+          const record = this.#byUid.get(event.involvedObject.uid ?? "");
+          if (record !== undefined && recordEvent(record, event, now())) this.#isSaved = false;
+          delayMs = retryMs;
+        }
+      } catch (error) {
+        if (signal.aborted) return;
+        log("warn", "restarting the watch on the events of the network's pods", { reason: messageOf(error) });
+        delayMs = Math.min(2 * delayMs, maxEventRetryMs);
+      }
+    }
+  }
+
   /** Lists all pods and updates the records. Returns the resource version of the list. */
   async #listAll(): Promise<string> {
     const { pods, version } = await this.#dependencies.kubernetes.pods(this.#members.namespace);
@@ -209,70 +222,3 @@ const isNetworkPod = (
   (labels["app.kubernetes.io/component"] === networkComponent ||
     Object.entries(selector).every(([name, value]) => labels[name] === value)) &&
   !ownerReferences.some(({ kind }) => kind === "Job");
-
-/** @param isFirst Whether the pod already existed when the watch started */
-function newRecord(pod: PodObject, isFirst: boolean, nowMs: number): PodRecord {
-  const restarts = new Map(longRunningStatuses(pod).map(({ name, restartCount = 0 }) => [name, restartCount]));
-  return {
-    pod: pod.metadata.name,
-    uid: pod.metadata.uid,
-    node: null,
-    revision: revisionOf(pod),
-    containers: longRunningContainers(pod.spec)
-      .filter(isMemberContainer)
-      .map(({ name, image = "" }) => {
-        return { name, image, digest: null, endedBefore: isFirst ? (restarts.get(name) ?? 0) : 0 };
-      }),
-    seenAtMs: nowMs,
-    readyAtMs: null,
-    goneAtMs: null,
-    goneBecause: null,
-    ends: [],
-  };
-}
-
-const maxUnreadyPeriods = 8;
-
-/** Updates the record of a pod from its current state. */
-function updatePodRecord(record: PodRecord, pod: PodObject, isDeleted: boolean, nowMs: number): void {
-  const { metadata, spec, status = {} } = pod;
-  const statuses = longRunningStatuses(pod).filter(isMemberContainer);
-  record.node ??= spec.nodeName ?? null;
-  if (record.unschedulable !== undefined && record.node !== null) record.unschedulable.untilMs ??= nowMs;
-  const wasReady = record.readyAtMs !== null;
-  const unreadySinceMs = Math.min(...record.containers.flatMap((container) => container.unreadySinceMs ?? []));
-  if (isReady(pod)) record.readyAtMs ??= nowMs;
-  if (isDeleted || metadata.deletionTimestamp !== undefined || status.phase === "Failed") {
-    record.goneAtMs ??= nowMs;
-    record.goneBecause ??= removalReasonOf(pod);
-    return; // Containers that exit with their pod do not count as crashes.
-  }
-  for (const { name, imageID = "", restartCount = 0, ready, state, lastState } of statuses) {
-    const container = record.containers.find((one) => one.name === name);
-    if (container === undefined) continue;
-    container.digest ??= /sha256:[0-9a-f]{64}/.exec(imageID)?.[0] ?? null;
-    if (ready === false) container.unreadySinceMs ??= nowMs;
-    else delete container.unreadySinceMs;
-    const end = state?.terminated ?? lastState?.terminated;
-    const isDown = end !== undefined && state?.running === undefined;
-    const known = container.endedBefore + record.ends.filter((one) => one.container === name).length;
-    const { exitCode = -1, reason = "Unknown" } = end ?? {};
-    for (let missed = restartCount + (isDown ? 1 : 0) - known; missed > 0; missed -= 1) {
-      record.ends.push({ container: name, atMs: nowMs, exitCode, reason });
-    }
-  }
-  if (wasReady && unreadySinceMs <= nowMs && isReadyPod(record)) {
-    const period = { fromMs: unreadySinceMs, toMs: nowMs };
-    record.unreadyPeriods = [...(record.unreadyPeriods ?? []), period].slice(-maxUnreadyPeriods);
-  }
-}
-
-/**
- * Returns why a pod was removed. Evictions and node drains appear in a condition, and kubelet evictions also in the
- * status itself.
- */
-function removalReasonOf({ status }: PodObject): string | null {
-  const disruption = status?.conditions?.find(({ type }) => type === "DisruptionTarget");
-  const words = [status?.reason ?? disruption?.reason, status?.message ?? disruption?.message];
-  return words.filter((word) => word !== undefined && word !== "").join(": ") || null;
-}

@@ -12,6 +12,10 @@ export interface Pod {
   readonly hold?: "pending" | "running" | "ended" | undefined;
   /** Whether the kubelet reports that one of the pod's containers was killed with SIGKILL. */
   readonly killed: boolean;
+  /** The time that the pod's containers have to shut down. */
+  readonly graceMs?: number | undefined;
+  /** True if the kubelet runs a `preStop` hook when it stops one of the pod's containers. */
+  readonly hasStopHook?: boolean;
   /** The revision hash of the template that the pod was created from. */
   readonly revision: string | null;
   /** The name of the owning StatefulSet, or null if there is none. */
@@ -71,11 +75,22 @@ const containerState = z
   .optional();
 const cpuSchema = z.object({ cpu: z.string().optional() }).optional();
 const resourcesSchema = z.object({ requests: cpuSchema, limits: cpuSchema }).optional();
+const portSchema = z.object({ port: z.union([z.int(), z.string()]) });
+const probeSchema = z.object({
+  exec: z.object({ command: z.array(z.string()) }).optional(),
+  httpGet: z.object({ path: z.string().default("/") }).optional(),
+  tcpSocket: portSchema.optional(),
+  grpc: portSchema.optional(),
+});
+export type Probe = z.output<typeof probeSchema>;
 const containerSchema = z.object({
   name: z.string(),
   image: z.string().optional(),
   resources: resourcesSchema,
   restartPolicy: z.string().optional(),
+  lifecycle: z.object({ preStop: z.object({}).optional() }).optional(),
+  livenessProbe: probeSchema.optional(),
+  startupProbe: probeSchema.optional(),
   volumeMounts: z.array(z.object({ name: z.string(), mountPath: z.string() })).optional(),
 });
 const containerStatus = z.object({
@@ -102,11 +117,13 @@ export const podSchema = z.object({
     name: z.string(),
     uid: z.string(),
     deletionTimestamp: z.string().optional(),
+    deletionGracePeriodSeconds: z.int().optional(),
     labels: z.record(z.string(), z.string()).optional(),
     ownerReferences: z.array(z.object({ kind: z.string(), name: z.string().optional() })).optional(),
   }),
   spec: z.object({
     nodeName: z.string().optional(),
+    terminationGracePeriodSeconds: z.int().optional(),
     schedulingGates: z.array(z.object({ name: z.string() })).optional(),
     volumes: z
       .array(
@@ -222,9 +239,11 @@ export function podOf(pod: PodObject): Pod {
   return {
     ...(volumePaths.length > 0 && { volumePaths }),
     ...(spec.initContainers?.some(({ name }) => name === holdName) && { hold }),
+    ...(longRunningContainers(spec).some(({ lifecycle }) => lifecycle?.preStop) && { hasStopHook: true }),
     name: metadata.name,
     uid: metadata.uid,
     node: spec.nodeName,
+    graceMs: spec.terminationGracePeriodSeconds && 1000 * spec.terminationGracePeriodSeconds,
     ready: isReady(pod) && metadata.deletionTimestamp === undefined,
     revision: revisionOf(pod),
     set: metadata.ownerReferences?.find(({ kind }) => kind === "StatefulSet")?.name ?? null,

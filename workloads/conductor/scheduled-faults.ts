@@ -155,6 +155,7 @@ export class ScheduledFaults {
     const heights =
       head && hasBlockEvents ? new HeightWatch(head, podsWithChain(endpoints), measureAtMs, shared) : undefined;
     const sequence = new FaultSequence({ ...shared, head, evidence: () => this.#state.faults });
+    const planned = { kubernetes, pods: this.#state.pods, heights: () => sequence.heights() };
     const triggerOf = (when: PlannedFault["when"], limitMs: number, stored: FaultEvidence) => {
       const save = this.#saveEvidence;
       if (isFaultEvent(when)) return { save, event: sequence.trigger(when, measureAtMs, limitMs) };
@@ -176,7 +177,7 @@ export class ScheduledFaults {
       const isAwaited = earlier === undefined && !isCoordinated(fault);
       const { event, save } = triggerOf(isAwaited ? fault.when : undefined, plannedAtMs, stored);
       const times = { plannedAtMs, latestAtMs: measureAtMs + phases.measureMs, event };
-      const context = { ...shared, save, sequence };
+      const context = { ...shared, save, sequence, planned };
       if ("replicas" in fault) await inOrder(fault, () => reconfigure(fault, times, { ...context, members }, earlier));
       else if ("program" in fault) {
         const resumed = isCoordinated(fault) ? stored : earlier;

@@ -11,7 +11,7 @@ import type { ChainRun } from "./run.ts";
 export function effectiveHeightOf(run: ChainRun, fault: FaultEvidence): number | undefined {
   const { height, actedAtMs, applied, image, kind, members } = fault;
   if (height?.seen == null || actedAtMs === null || !applied || image !== undefined) return undefined;
-  const stopped = faultTraits[kind].isAway ? members : [];
+  const stopped = faultTraits[kind].isAway && !faultTraits[kind].isGraceful ? members : [];
   const lastHeads = stopped.flatMap(({ ordinal, goneAtMs }) => {
     const timeline = run.timelines[run.spec.endpoints.findIndex((one) => one.ordinal === ordinal)];
     if (timeline === undefined || goneAtMs === null) return [];

@@ -1,4 +1,5 @@
 /** Measures halts that the faults do not excuse, because they left enough members to finalize blocks. */
+import { startAtMember } from "../../../schema/faults/evidence.ts";
 import { type LinkSet, linksOf } from "../../../schema/links/link-set.ts";
 import { withoutGroupPods } from "../../../schema/network/groups.ts";
 import { isQuorum } from "../../../schema/network/quorum-share.ts";
@@ -50,7 +51,10 @@ function disruptionsOf(fault: FaultEvidence): Disruption[] {
   const fromMs = startOfFault(fault) ?? never;
   const links = linksOf(fault);
   if (links !== undefined) return [{ fromMs, toMs: endOfFault(fault) ?? never, links }];
-  return fault.members.map(({ pod, readyAtMs }) => ({ fromMs, toMs: readyAtMs ?? never, pod }));
+  return fault.members.map((member) => {
+    const { pod, readyAtMs } = member;
+    return { fromMs: startAtMember(fault, member) ?? never, toMs: readyAtMs ?? never, pod };
+  });
 }
 
 /**

@@ -1,7 +1,7 @@
 /** The one definition of the start of a run, of the end of its faults, and of its end. Times are Unix milliseconds. */
 import { faultTraits, memberFaultKinds } from "../../../schema/faults/faults.ts";
 import { hasAffectedLinks } from "../../../schema/links/link-set.ts";
-import type { PodRecord } from "../../../schema/network/member-pods.ts";
+import { isReadyPod, type PodRecord } from "../../../schema/network/member-pods.ts";
 import { endOfFault, type FaultEvidence, type RunSpec, startOfFault } from "../../../schema/run/spec.ts";
 import { limits, never } from "./limits.ts";
 
@@ -44,6 +44,7 @@ export function faultTimesOf(evidence: readonly FaultEvidence[], pods: readonly 
   const endsMs = faults.flatMap((fault) => {
     const fromMs = startOfFault(fault);
     if (fromMs === null) return [];
+    if (faultTraits[fault.kind]?.isGradual) return endOfFault(fault) ?? blockedAtMs(fault, pods);
     const isAction = !hasAffectedLinks(fault) && memberFaultKinds.every((kind) => kind !== fault.kind);
     return endOfFault(fault) ?? (isAction ? lastStepAtMs(fault, fromMs) : releasedAtMs(fault, createdAtMs));
   });
@@ -82,6 +83,24 @@ export function deadlineOf(
   const outageMs = Math.max(0, faultsToMs - Math.max(stoppedMs, faultsFromMs));
   return Math.max(stoppedMs, faultsToMs) + outageMs + Math.max(waitMs, outageMs) + (isMigrating ? limits.settleMs : 0);
 }
+
+/** An operation that waits for a pod, or that a budget forbids, does nothing until the network changes. */
+function blockedAtMs({ blocked }: FaultEvidence, pods: readonly PodRecord[]): number {
+  if (blocked?.unreadyPod === undefined) return blocked?.sinceMs ?? never;
+  const awaited = pods.findLast(({ pod }) => pod === blocked.unreadyPod);
+  return awaited?.goneAtMs === null && !isReadyPod(awaited) ? blocked.sinceMs : never;
+}
+
+/** Returns the latest time at which a planned restart was seen to advance. Kubernetes ends every shutdown by itself. */
+export const lastPlannedStepMs = (faults: readonly FaultEvidence[], nowMs: number): number =>
+  Math.max(
+    ...faults
+      .flatMap(({ kind, members }) => (faultTraits[kind].isGraceful ? members : []))
+      .flatMap(({ goneAtMs, replacementUid, readyAtMs }) => {
+        if (goneAtMs === null) return [];
+        return replacementUid === null ? nowMs : (readyAtMs ?? goneAtMs);
+      }),
+  );
 
 /** An action that never ends, such as an upgrade whose new version hangs, does nothing after its last step. */
 const lastStepAtMs = ({ members }: FaultEvidence, fromMs: number): number =>

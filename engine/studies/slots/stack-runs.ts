@@ -36,6 +36,8 @@ export const deploymentKeyOf = ({ experiment }: Pick<LoadedExperiment, "experime
     hasAgentMemberFaults(experiment),
     changesNodes(experiment),
     faultsNeed(experiment, "own-file-system"),
+    faultsNeed(experiment, "rollout"),
+    faultsNeed(experiment, "eviction"),
   ]);
 
 /** A place for one network of a command. */

@@ -45,6 +45,7 @@ test("service accounts have exactly the permissions that docs/reference/access.m
     ),
     () => graphOf("kv.yaml", { faults: "[{at: 5s, kind: wipe, target: {role: follower}}]", "observe.logs": "true" }),
     () => graphOf("kv.yaml", { faults: "[{at: 5s, kind: kill, target: {zone: a}}]" }),
+    () => graphOf("kv.yaml", { prepareFor: "[rolling-restart, evict]" }),
     () => graphOf("custom.yaml", { "network.setup": "{command: [init], startsIn: 30s}" }),
     () => graphOf("kv-partition.yaml", {}, { networkFaults: "chaos-mesh" }),
   ];

@@ -5,7 +5,7 @@
  */
 import type { FaultEvidence, PodCommand } from "../../../schema/run/spec.ts";
 import type { Pod } from "../pod.ts";
-import { awaitTerminationScript, shellCommand } from "./signal-scripts.ts";
+import { awaitTerminationScript, shellCommand, silentKillScript } from "./signal-scripts.ts";
 
 type ProcessCounts = NonNullable<FaultEvidence["members"][number]["processes"]>;
 
@@ -14,7 +14,7 @@ export const pidsFunction = (uid: string): string =>
   `pids() { grep -l "/${uid}/containers/$1/" /proc/[0-9]*/mountinfo 2> /dev/null | cut -d / -f 3; }`;
 
 /**
- * Returns a script that stops a container's processes and prints `stopped <count>`. Afterwards, the positional arguments
+ * Returns a script that stops a container's processes. Afterwards, the positional arguments
  * are their PIDs, and the function `report` prints the process counts of all containers. The signal is repeated until
  * no process runs, because a process may fork before it stops.
  */
@@ -47,26 +47,27 @@ while :; do
   [ $tries -lt 100 ] || { kill -CONT "$@"; echo "the processes of container ${container} do not stop" >&2; exit 1; }
   sleep 0.02
 done
-echo "stopped $#"
 `;
+
+const reportStop = 'echo "stopped $#"';
 
 /**
  * Returns a command that crashes the processes of one container with SIGKILL.
  *
  * @param awaitsKubelet Whether the processes stay stopped until the kubelet starts to terminate the container. The
- * caller can then prevent the restart first.
+ * caller can then prevent the restart first. With a `preStop` hook, the processes are killed before the caller acts.
  */
-export const crashContainerCommand = (pod: Pod, container: string, awaitsKubelet: boolean): PodCommand =>
-  shellCommand(`${stopContainerScript(pod, container)}
-report
-${awaitsKubelet ? awaitTerminationScript : ""}
-kill -KILL "$@"
-echo "killed $#"
-`);
+export function crashContainerCommand(pod: Pod, container: string, awaitsKubelet: boolean): PodCommand {
+  const steps =
+    awaitsKubelet && pod.hasStopHook
+      ? ["report", silentKillScript, reportStop]
+      : [reportStop, "report", awaitsKubelet ? awaitTerminationScript : "", 'kill -KILL "$@"'];
+  return shellCommand([stopContainerScript(pod, container), ...steps, 'echo "killed $#"'].join("\n"));
+}
 
 /** Returns a command that stops one container's processes for `ms`, and resumes them even if the caller has disconnected. */
 export const pauseContainerCommand = (pod: Pod, container: string, ms: number): PodCommand =>
-  shellCommand(`${stopContainerScript(pod, container)}
+  shellCommand(`${stopContainerScript(pod, container)}${reportStop}
 sleep ${ms / 1000}
 report
 kill -CONT "$@"

@@ -1,4 +1,5 @@
 import { type PlannedFaultEvent, type RunRole, runRolesIn } from "../../../schema/faults/sequences.ts";
+import type { PodRecord } from "../../../schema/network/member-pods.ts";
 import type { FaultEvidence, PlannedMemberFault, RunSpec } from "../../../schema/run/spec.ts";
 import type { ConnectorModule } from "../../core/connector.ts";
 import type { Kubernetes } from "../kubernetes.ts";
@@ -14,6 +15,14 @@ export interface FaultContext {
     Kubernetes,
     "pod" | "lastState" | "delete" | "exec" | "resize" | "setImage" | "claims" | "deleteClaim" | "changeConfigMap"
   >;
+  /** What planned restarts need in addition. */
+  readonly planned?: {
+    readonly kubernetes: Pick<Kubernetes, "evict" | "statefulSet" | "restartStatefulSet">;
+    /** The records of the run's pod watch, which change as the pods do. */
+    readonly pods: readonly PodRecord[];
+    /** Returns the block heights of the pods that respond. It is empty if the network has no blocks. */
+    heights(): Promise<ReadonlyMap<string, number>>;
+  };
   readonly role: RoleQuery;
   readonly rewire?: ConnectorModule["rewire"];
   readonly byAgent: AgentFaultInjector;
@@ -82,6 +91,14 @@ export interface FaultHandler {
     evidence: MutableEvidence,
     fault: PlannedMemberFault,
   ) => Promise<void>;
+  /** Returns the names of all pods that the fault hits if it targets these. */
+  readonly widen?: (context: FaultContext, targets: readonly string[]) => Promise<readonly string[]>;
+  /** Examines the pods just before the injection, and returns further evidence for each of them. */
+  readonly inspect?: (
+    context: FaultContext,
+    evidence: MutableEvidence,
+    pods: readonly Pod[],
+  ) => Promise<readonly Partial<MutableEvidence["members"][number]>[]>;
   /** Injects the fault. The evidence already contains the pods and the injection time, and has been saved. */
   readonly act: (
     context: FaultContext,

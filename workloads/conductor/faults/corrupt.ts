@@ -2,7 +2,7 @@ import type { PlannedMemberFault } from "../../../schema/run/spec.ts";
 import { reportsStop } from "./container-scripts.ts";
 import type { FaultHandler } from "./context.ts";
 import { createKillAction, killFault } from "./kill.ts";
-import { crashCommandAfter, formatExecResult } from "./signal-scripts.ts";
+import { crashCommandOf, formatExecResult } from "./signal-scripts.ts";
 
 type Damage = NonNullable<PlannedMemberFault["corrupt"]>;
 
@@ -72,8 +72,9 @@ export const corruptFault: FaultHandler = {
   act: async (context, evidence, pods, watch) => {
     const wanted = evidence.corrupt;
     if (wanted === undefined) throw new Error("the run does not say how to damage a file");
-    const act = createKillAction(async ({ kubernetes, spec }, member, { name, volumePaths = [] }, onStopped) => {
-      const command = crashCommandAfter(damageScript(wanted, volumePaths));
+    const act = createKillAction(async ({ kubernetes, spec }, member, pod, onStopped) => {
+      const { name, volumePaths = [] } = pod;
+      const command = crashCommandOf(pod, damageScript(wanted, volumePaths));
       const end = await kubernetes.exec(spec.pods.namespace, name, command, {
         onOutput: (text) => {
           if (reportsStop(text)) onStopped();

@@ -5,6 +5,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { log } from "../../../nodes/shared/log.ts";
 import { messageOf } from "../../../schema/errors.ts";
+import { faultTraits } from "../../../schema/faults/faults.ts";
 import { holdName, podShell } from "../../../schema/run/spec.ts";
 import {
   addObservation,
@@ -88,7 +89,8 @@ export function withDowntime(program: FaultHandler): FaultHandler {
       for (const member of evidence.members) member.down = { fromMs: null, untilMs: null };
       await context.save(evidence);
       const names = pods.map(({ name }) => name);
-      await setHolds(context, names, context.now() + evidence.forMs + holdExpiryMs);
+      const graceMs = faultTraits[evidence.kind].isGraceful ? Math.max(...pods.map((pod) => pod.graceMs ?? 0)) : 0;
+      await setHolds(context, names, context.now() + graceMs + evidence.forMs + holdExpiryMs);
       const failed = new AbortController();
       const releases = releaseOnTime({ ...context, over: AbortSignal.any([context.over, failed.signal]) }, evidence);
       try {
@@ -107,7 +109,10 @@ export function withDowntime(program: FaultHandler): FaultHandler {
 
 /** Releases each member after it has been down for the requested time, or when the run ends. */
 async function releaseOnTime(context: FaultContext, evidence: MutableEvidence): Promise<void> {
-  const downFromMs = ({ down }: Member): number => down?.fromMs ?? evidence.actedAtMs ?? 0;
+  // The downtime of a member that shuts down gracefully starts only when it has exited.
+  const unobservedMs = (): number =>
+    faultTraits[evidence.kind].isGraceful ? context.now() : (evidence.actedAtMs ?? 0);
+  const downFromMs = ({ down }: Member): number => down?.fromMs ?? unobservedMs();
   await Promise.all([
     endAtEvent(context, evidence, () => Math.max(...evidence.members.map(downFromMs))),
     ...evidence.members.map(async (member) => {

@@ -116,7 +116,7 @@ export function initialEvidence(fault: PlannedFault, plannedAtMs: number): Fault
   };
 }
 
-/** Selects the target members, looks up their pods and injects the fault. */
+/** Selects the target members and injects the fault. */
 async function injectFault(
   handler: FaultHandler,
   fault: PlannedMemberFault,
@@ -126,16 +126,41 @@ async function injectFault(
   watch: RoleWatch,
 ): Promise<void> {
   const { target = fault.target } = evidence;
-  const victims = handler.holdBack ? [] : await selectTargets({ ...fault, target }, times, context, watch);
+  let victims = handler.holdBack ? [] : await selectTargets({ ...fault, target }, times, context, watch);
+  if (handler.widen !== undefined && typeof victims !== "string") {
+    const targets = victims.map(({ endpoint }) => endpoint.pod);
+    for (const pod of targets) context.hit.delete(pod);
+    const pods = await handler.widen(context, targets);
+    evidence.target = {
+      ordinals: context.spec.endpoints.flatMap(({ pod, ordinal }) => (pods.includes(pod) ? ordinal : [])),
+    };
+    victims = await selectTargets({ ...fault, target: evidence.target }, times, context, watch);
+  }
+  await injectInto(victims, handler, fault, context, evidence, watch);
+}
+
+async function injectInto(
+  victims: readonly TargetMember[] | string,
+  handler: FaultHandler,
+  fault: PlannedMemberFault,
+  context: FaultContext,
+  evidence: MutableEvidence,
+  watch: RoleWatch,
+): Promise<void> {
+  const { target = fault.target } = evidence;
   if (typeof victims === "string") {
     evidence.reason = victims;
     return;
   }
   try {
     const pods = await Promise.all(victims.map((victim) => runningPodOf(victim, context, evidence)));
+    const inspected = await handler.inspect?.(context, evidence, pods);
     const act = async (crashPaths: readonly (string | null)[] = []): Promise<void> => {
       evidence.members.push(
-        ...victims.map((victim, index) => memberEvidence(victim, pods[index] as Pod, crashPaths[index])),
+        ...victims.map((victim, index) => ({
+          ...memberEvidence(victim, pods[index] as Pod, crashPaths[index]),
+          ...inspected?.[index],
+        })),
       );
       watch.focus(victims.map(({ endpoint }) => endpoint));
       evidence.leaderBefore = watch.leader() ?? null;

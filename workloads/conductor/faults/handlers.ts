@@ -6,14 +6,17 @@ import type { FaultHandler } from "./context.ts";
 import { corruptFault } from "./corrupt.ts";
 import { diskFault } from "./disk.ts";
 import { withDowntime } from "./downtime.ts";
+import { evictFault } from "./evict.ts";
 import { type CrashMethod, killFault, killProcesses } from "./kill.ts";
 import { killContainerFault } from "./kill-container.ts";
 import { memoryFault } from "./memory.ts";
 import { pauseFault } from "./pause.ts";
 import { cutPower, powerFault } from "./power.ts";
 import { rewireFault } from "./rewire.ts";
+import { rollingRestartFault } from "./rolling-restart.ts";
 import { slowFault } from "./slow.ts";
 import { startFault } from "./start.ts";
+import { stopFault } from "./stop.ts";
 import { wipeFault } from "./wipe.ts";
 
 type FaultHandlers = Readonly<Record<MemberFaultKind, FaultHandler>>;
@@ -30,6 +33,9 @@ export const faultHandlers: FaultHandlers = {
   disk: diskFault,
   memory: memoryFault,
   start: startFault,
+  "rolling-restart": rollingRestartFault,
+  stop: withDowntime(stopFault),
+  evict: evictFault,
 };
 
 export const crashMethods: Readonly<Record<CrashKind, CrashMethod>> = { kill: killProcesses, power: cutPower };

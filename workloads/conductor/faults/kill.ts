@@ -6,7 +6,7 @@ import { reportsStop } from "./container-scripts.ts";
 import { addObservation, type FaultContext, type FaultHandler, type MutableEvidence, recordLeader } from "./context.ts";
 import { crashReplacement } from "./crash-again.ts";
 import type { RoleWatch } from "./role-watch.ts";
-import { crashCommand, formatExecResult } from "./signal-scripts.ts";
+import { crashCommandOf, formatExecResult } from "./signal-scripts.ts";
 
 const pollMs = 20;
 const podPollMs = 100;
@@ -28,7 +28,7 @@ export const crashTimeoutMs = (members: number): number => 10_000 + 2_000 * Math
  */
 export async function runCrashScript(
   { kubernetes, spec }: Pick<FaultContext, "kubernetes" | "spec">,
-  { name }: Pod,
+  pod: Pod,
   members: number,
   onStopped: () => void,
 ): Promise<string> {
@@ -36,7 +36,7 @@ export async function runCrashScript(
     if (reportsStop(text)) onStopped();
   };
   const options = { onOutput, limitMs: crashTimeoutMs(members) };
-  return formatExecResult(await kubernetes.exec(spec.pods.namespace, name, crashCommand, options));
+  return formatExecResult(await kubernetes.exec(spec.pods.namespace, pod.name, crashCommandOf(pod), options));
 }
 
 export const killProcesses: CrashMethod = (context, _, pod, onStopped) =>
@@ -142,7 +142,11 @@ export async function crashAndDelete(
   startRemoval();
   await removal;
   addObservation(evidence, context, `processes of ${pod.name}: ${crashOutput}`);
-  member.crashed = (await ended)?.killed === true;
+  const last = await ended;
+  // If the kubelet has restarted a container before the deletion, it has also run that container's hook.
+  const mayHaveRunHook = pod.hasStopHook === true && last !== undefined && last.restarts > pod.restarts;
+  if (mayHaveRunHook) evidence.reason = `${pod.name} restarted before its deletion, so its preStop hook may have run`;
+  member.crashed = last?.killed === true && !mayHaveRunHook;
   addObservation(
     evidence,
     context,

@@ -2,16 +2,20 @@ import { z } from "zod";
 import { log } from "../../../nodes/shared/log.ts";
 import { messageOf } from "../../../schema/errors.ts";
 import type { FaultContext, FaultHandler } from "./context.ts";
-import { type CrashMethod, createKillAction, killFault } from "./kill.ts";
+import { type CrashMethod, createKillAction, killFault, killProcesses } from "./kill.ts";
 
 const powerEffectsSchema = z.object({ volumes: z.array(z.strictObject({ name: z.string(), isCut: z.boolean() })) });
 
-export const cutPower: CrashMethod = async ({ byAgent }, member, pod, onStopped) => {
-  const hit = await byAgent(pod, "power");
-  onStopped();
-  const { volumes } = await hit.release(powerEffectsSchema);
-  member.volumes = volumes;
-  const volumeResults = volumes.map(
+export const cutPower: CrashMethod = async (context, member, pod, onStopped) => {
+  const hit = await context.byAgent(pod, "power");
+  try {
+    // The agent kills the processes only after the deletion, which is too late to prevent a hook.
+    if (pod.hasStopHook) await killProcesses(context, member, pod, onStopped);
+    else onStopped();
+  } finally {
+    member.volumes = (await hit.release(powerEffectsSchema)).volumes;
+  }
+  const volumeResults = member.volumes.map(
     ({ name, isCut }) => `${name} ${isCut ? "was" : "was not"} shut down and remounted`,
   );
   return `killed; ${volumeResults.join(", ")}`;

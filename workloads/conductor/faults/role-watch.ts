@@ -46,6 +46,7 @@ export const createRoleQuery =
  */
 export class RoleWatch {
   readonly #views = new Map<string, Member | undefined>();
+  readonly #endpoints: readonly Endpoint[];
   readonly #size: number;
   /** The number of members, of which a leader needs a majority. The pods of groups are polled but have no vote. */
   readonly #voters: number;
@@ -58,6 +59,7 @@ export class RoleWatch {
 
   constructor(endpoints: readonly Endpoint[], role: RoleQuery, now: () => number) {
     const members = withoutGroupPods(endpoints);
+    this.#endpoints = endpoints;
     this.#size = endpoints.length;
     this.#voters = members.length;
     setMaxListeners(0, this.#ended.signal);
@@ -110,6 +112,12 @@ export class RoleWatch {
   /** Returns the members that responded to their latest query. */
   members(): Member[] {
     return [...this.#views.values()].filter((member) => member !== undefined);
+  }
+
+  /** Queries one member now, and returns the leader that it names. */
+  async leaderNamedBy(pod: string): Promise<string | undefined> {
+    const endpoint = this.#endpoints.find((one) => one.pod === pod);
+    return (endpoint && (await this.#query(endpoint)))?.leader ?? undefined;
   }
 
   /** Returns the last time that a member failed to respond, or undefined if it always responded. */

@@ -5,6 +5,7 @@
  */
 import { type PodCommand, podShell } from "../../../schema/run/spec.ts";
 import type { ExecResult } from "../exec-result.ts";
+import type { Pod } from "../pod.ts";
 
 /**
  * Stops every process except PID 1 and this script. Afterwards, the positional arguments are the member's PIDs, and
@@ -48,6 +49,29 @@ done
 `;
 
 /**
+ * Kills the processes in the arguments, and hides their exit from the kubelet for a moment.
+ *
+ * The kubelet runs the `preStop` hook of every container that it stops, so the processes of such a container must be dead
+ * first. It must not restart them either. A container runtime reports an exit only when the container's output has been
+ * closed, so the script keeps that output open.
+ */
+export const silentKillScript = `
+for pid; do
+  for output in /proc/$pid/fd/1 /proc/$pid/fd/2; do
+    [ -p "$output" ] && (sleep 2 &) >> "$output" 2>&1
+  done
+done 2> /dev/null
+kill -KILL "$@"
+for pid; do
+  tries=0
+  while [ -e "/proc/$pid/ns/mnt" ] && [ $tries -lt 100 ]; do
+    tries=$((tries + 1))
+    sleep 0.01
+  done
+done
+`;
+
+/**
  * Returns a command that crashes a pod's processes with SIGKILL, so they cannot flush data or shut down gracefully.
  *
  * Kubernetes cannot do this. However short the grace period, the kubelet sends SIGTERM first, and a well-behaved member
@@ -55,18 +79,19 @@ done
  * holds the volume that the replacement pod needs. The script therefore stops the processes and prints a line. It kills
  * them once SIGTERM is pending for one of them, or after five seconds. The caller deletes the pod in between.
  *
+ * If the pod has a `preStop` hook, the script kills the processes before it prints the line.
+ *
  * @param whileStopped A script that runs while the processes are stopped, with their PIDs as its arguments.
  */
-export const crashCommandAfter = (whileStopped: string): PodCommand =>
-  shellCommand(`${stopProcessesScript}${whileStopped}
-echo "stopped $#"
-${awaitTerminationScript}
-kill -KILL "$@"
-echo "killed $#"
-[ -z "$shell" ] || kill -KILL $shell
-`);
+export function crashCommandOf({ hasStopHook }: Pick<Pod, "hasStopHook">, whileStopped = ""): PodCommand {
+  const report = 'echo "stopped $#"';
+  const steps = hasStopHook
+    ? [silentKillScript, report, 'echo "killed $#"', "set -- $shell", awaitTerminationScript]
+    : [report, awaitTerminationScript, 'kill -KILL "$@"', 'echo "killed $#"'];
+  return shellCommand([stopProcessesScript, whileStopped, ...steps, '[ -z "$shell" ] || kill -KILL $shell'].join("\n"));
+}
 
-export const crashCommand: PodCommand = crashCommandAfter("");
+export const crashCommand: PodCommand = crashCommandOf({});
 
 /**
  * Returns a command that stops a pod's processes for `ms` and then resumes them, even if the caller has disconnected.

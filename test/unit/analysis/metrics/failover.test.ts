@@ -8,7 +8,7 @@ import {
   measureFailovers,
   type TimedWrite,
 } from "../../../../analysis/metrics/failover.ts";
-import { longestHalt } from "../../../../analysis/metrics/longest-halt.ts";
+import { haltsOfWrites, longestHalt } from "../../../../analysis/metrics/longest-halt.ts";
 import { failoverOperations, failoverRequirements } from "../../../../schema/objectives/sample-requirements.ts";
 import type { FaultEvidence } from "../../../../schema/run/spec.ts";
 import { logNormal, uniformRandom } from "../../../support/random.ts";
@@ -198,9 +198,11 @@ test("a halt that starts long after a fault was injected is attributed to the fa
   const faultUntil = (healedAtMs: number) => [
     { actedAtMs: 8_000, healedAtMs, links: [], members: [] } as unknown as FaultEvidence,
   ];
-  const [during] = measureFailovers(writes, faultUntil(25_000), 0, [], longestHalt(writes));
+  const [during] = measureFailovers(writes, faultUntil(25_000), 0, [], longestHalt(haltsOfWrites(writes)));
   expect(during?.failoverMs).toBeCloseTo(17_000, -3);
-  expect(measureFailovers(writes, faultUntil(10_000), 0, [], longestHalt(writes))).toMatchObject([{ state: "none" }]);
+  expect(measureFailovers(writes, faultUntil(10_000), 0, [], longestHalt(haltsOfWrites(writes)))).toMatchObject([
+    { state: "none" },
+  ]);
 });
 
 test("failover is measured on writes, or on all operations if the workload has no writes", () => {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { TimedWrite } from "../../../../analysis/metrics/failover.ts";
-import { longestHalt } from "../../../../analysis/metrics/longest-halt.ts";
+import { haltsOfWrites, longestHalt } from "../../../../analysis/metrics/longest-halt.ts";
 import { analyseSimulatedRun } from "../../../support/results/analysed-run.ts";
 
 /**
@@ -82,7 +82,7 @@ describe("the longest halt", () => {
     ],
     ["is not reported if there are no writes", [], undefined],
   ])("%s", (_, writes, halt) => {
-    expect(longestHalt(writes)).toEqual(halt);
+    expect(longestHalt(haltsOfWrites(writes))).toEqual(halt);
   });
 });
 

@@ -48,17 +48,19 @@ test("shared code does not hard-code any fault kind", () => {
   expect(found).toEqual([]);
 });
 
+const planned = ["rolling-restart", "stop", "evict"];
+
 test("every fault definition must declare whether the fault can lose data", () => {
   // @ts-expect-error canLoseData is required
   ({ done: "stopped", state: "down", back: "up" }) satisfies FaultTraits;
   expect(faultKinds.filter((kind) => faultTraits[kind].canLoseData).sort()).toEqual(
-    ["clock", "corrupt", "disk", "kill", "memory", "partition", "pause", "power", "upgrade", "wipe"].sort(),
+    ["clock", "corrupt", "disk", "kill", "memory", "partition", "pause", "power", "upgrade", "wipe", ...planned].sort(),
   );
   expect(faultKinds.filter((kind) => faultTraits[kind].erases && !faultTraits[kind].canLoseData)).toEqual([]);
 });
 
 test("derives the lists of fault kinds, such as those that need a volume, from the requirements that each kind declares", () => {
-  expect(commonFaultKinds).toEqual(["kill", "pause", "slow", "clock", "memory", "start"]);
+  expect(commonFaultKinds).toEqual(["kill", "pause", "slow", "clock", "memory", "start", ...planned]);
   expect(volumeFaultKinds).toEqual(["wipe", "power", "disk", "corrupt"]);
   expect(faultKinds.filter((kind) => kindNeeds(kind, "agents"))).toEqual(["power", "clock", "disk", "memory"]);
   expect(faultKinds.filter((kind) => kindNeeds(kind, "privileged-agents"))).toEqual(["power", "memory"]);

@@ -38,6 +38,9 @@ async function watchPods(states: readonly (readonly PodObject[])[], records: Pod
       if (listCount >= states.length) allListed.resolve();
       yield* []; // The server closes the watch immediately, which forces a new list request.
     },
+    podEvents: async function* () {
+      yield* [];
+    },
   };
   const watch = new PodWatch({ namespace: "test", selector: { app: "kv" } }, records, {
     kubernetes,
@@ -156,10 +159,10 @@ test("reports an unschedulable pod with the scheduler's reason, but only after a
   const pending = [{ ...pod, spec: { containers: spec.containers } }];
   expect((await watchPods([pending])).pods[0]?.unschedulable).toBeUndefined();
   const { pods } = await watchPods(Array.from({ length: 7 }, () => pending));
-  expect(podNoticesOf({ pods })).toEqual([
+  expect(podNoticesOf({ pods, faults: [] })).toEqual([
     "pod kv-0: cannot be scheduled (0/3 nodes are available: 1 node(s) were unschedulable)",
   ]);
-  expect(podNoticesOf(await watchPods([[podOf("kv-0")]], [...pods]))).toEqual([]);
+  expect(podNoticesOf({ ...(await watchPods([[podOf("kv-0")]], [...pods])), faults: [] })).toEqual([]);
 });
 
 test("records when a container became unready, and clears the time when it recovers", async () => {
