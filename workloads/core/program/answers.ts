@@ -33,7 +33,7 @@ export interface Violation {
 export const logAdvice = "logs belong on the standard error";
 
 /** The codes that agree with an empty result. Any other code makes the call a failure. */
-const successCode = /^(0|ok|success|2\d\d|not[_ ]?found)$/i;
+const successCode = /^(0|ok|success|2\d\d|nil|null|none|empty|absent|missing)$|not.?found|no.?such.?key/i;
 /** The codes that overrule a result with content. */
 const failureCode = /error|exception|fail|time(d.?)?out|deadline|unavailable|cancel/i;
 

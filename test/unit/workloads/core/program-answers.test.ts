@@ -87,6 +87,8 @@ describe("an answer of a program", () => {
     { result: "0xab", code: "COMMITTED" },
     { result: "value", error: "", code: "NO_ERROR" },
     { result: null, error: "", code: "not_found" },
+    { result: null, code: "KeyNotFound" },
+    { result: null, code: "absent" },
   ])("%j stays a result, as in earlier versions", (answer) => {
     expect(interpret(answer)).toMatchObject([{ result: answer.result }]);
   });
