@@ -11,7 +11,7 @@ import { isNode, type JsonSchema, schemaNodesAt, writtenJsonSchema } from "../js
 import type { PodGroup } from "../network/groups.ts";
 import { endpointGroups } from "../placement/endpoint-groups.ts";
 import { type AnySystem, systemOf } from "../systems/index.ts";
-import { whyPartitionForks } from "./member-quorum.ts";
+import { hasQuorumWithout, whyPartitionForks } from "./member-quorum.ts";
 import { twinPartitions } from "./twin-partitions.ts";
 
 /** A fault as written in an experiment, without its timing fields. */
@@ -92,11 +92,13 @@ export function faultChoices(experiment: Experiment, kinds?: readonly WrittenFau
     const { fields, required } = fieldsOf(nodes, kind);
     const { erases, damagesFiles, search, startsLate = false, canLoseData, isReplaced, isAway } = faultTraits[kind];
     const { isGradual } = faultTraits[kind];
+    // A disruption budget rightly forbids the eviction of a member that the quorum needs.
+    const isForbidden = kindNeeds(kind, "eviction") && !hasQuorumWithout(experiment.network, [0]);
     const forgets = ({ hasVolume = isKept }: TargetChoice): boolean =>
       startsLate || damagesFiles || erases === "volumes" || (erases === "memory" && !hasVolume);
     const lasts = required.includes("for");
     const found = places[startsLate ? "late" : "target" in fields ? "target" : "links"]
-      .filter((place) => !kindNeeds(kind, "rollout") || place.isAllMembers || place.isWholeGroup)
+      .filter((place) => !isForbidden && (!kindNeeds(kind, "rollout") || place.isAllMembers || place.isWholeGroup))
       .filter((place) => (!forgets(place) || place.mayForget) && (!place.separatesTwins || canLoseData))
       .flatMap((place) =>
         parameterVariants(fields).map(({ name, own }): FaultChoice => {

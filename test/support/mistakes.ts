@@ -242,6 +242,10 @@ export const mistakes: readonly Mistake[] = [
   ["kv", upgrades({ image: "store:2", members: 4 })],
   ["kv", upgrades({ image: "store:2" }, { image: "store:2" })],
   ["custom", upgrades({ env: {} })],
+  // schema/faults/rollout-problems.ts
+  ["kv", { ...upgrades({ image: "store:2" }), faults: [{ at: "20s", kind: "rolling-restart" }] }],
+  // checkers/planned-restarts/checker.ts
+  ["kv", { objectives: [{ metric: "forced_stops", max: 0 }] }],
   // schema/actions/upgrade-problems.ts
   ["kv", { actions: [{ at: "start", reconfigure: { replicas: 5 } }] }],
   ["kv", { actions: [{ at: "start", upgrade: { image: "store:2", interval: "1s" } }] }],

@@ -4,7 +4,11 @@ import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { sendSignal } from "../../../../../local/cluster/processes.ts";
-import { crashCommand, timedPauseCommand } from "../../../../../workloads/conductor/faults/signal-scripts.ts";
+import {
+  crashCommand,
+  crashCommandOf,
+  timedPauseCommand,
+} from "../../../../../workloads/conductor/faults/signal-scripts.ts";
 
 const namespaces = ["--user", "--map-root-user", "--pid", "--fork", "--kill-child", "--mount-proc"];
 /** macOS has no namespaces, and Ubuntu 24.04 denies them to ordinary users. */
@@ -64,5 +68,12 @@ test.skipIf(lacksNamespaces)(
     const pids = await untilStates("SS");
     for (const pid of pids) sendSignal(pid, "SIGTERM"); // The simulated pod exits when the member exits.
     expect(await output).toBe("stopped 2 for 3000 ms\n143\n");
+  },
+);
+
+test.skipIf(lacksNamespaces)(
+  "the crash script for a pod with a hook kills the processes without a SIGTERM",
+  async () => {
+    expect(await inPod(crashCommandOf({ hasStopHook: true }))).toBe("stopped 2\nkilled 2\n137\n");
   },
 );
