@@ -19,7 +19,16 @@ export interface RolloutHalt {
 export const endOfRun = ({ conductor }: AnalyzedRun): number =>
   Math.max(...conductor.workers.map(({ doneAtMs }) => doneAtMs ?? 0));
 
-/** Reports an operation that did not end. A pod has as long to become ready as it has for the property `readiness`. */
+/**
+ * Returns the time for which an operation must have waited for a pod. The run waits for the deadline of `readiness`,
+ * unless the pod has already missed the earlier deadline of its operations.
+ */
+function waitLimitMs({ spec: { recovery } }: AnalyzedRun): number {
+  if (recovery === undefined) return limits.settleMs;
+  return recovery.waived.includes("readiness") ? recovery.unreadyMs : Math.min(recovery.outageMs, recovery.unreadyMs);
+}
+
+/** Reports an operation that did not end. */
 export function judgeUnfinished(run: AnalyzedRun, fault: FaultEvidence): PropertyFinding {
   const { blocked, members } = fault;
   const name = faultName(fault);
@@ -40,7 +49,7 @@ export function judgeUnfinished(run: AnalyzedRun, fault: FaultEvidence): Propert
   }
   const pods = run.conductor.members?.pods ?? [];
   const waitedMs = endOfRun(run) - faultTimesOf(run.faults, pods).faultsToMs;
-  if (waitedMs < (run.spec.recovery?.unreadyMs ?? limits.settleMs)) return unfinished;
+  if (waitedMs < waitLimitMs(run)) return unfinished;
   const message = probeMessageOf(pods.findLast(({ pod }) => pod === unreadyPod)?.events ?? [], "readiness");
   const wait = `waited ${formatMs(endOfRun(run) - sinceMs)} for ${unreadyPod} to become ready`;
   const probe = message === undefined ? "" : `, whose readiness probe failed with "${message}"`;
