@@ -26,6 +26,7 @@ type caretaker struct {
 	// awaySince is when members of raft that have left the network were first missed, by number.
 	awaySince map[int]time.Time
 	last      string
+	rejoin    rejoin
 }
 
 // call asks the node's own geth.
@@ -201,12 +202,14 @@ func (c *caretaker) ready(ctx context.Context) error {
 	if len(n.Members) > 1 && len(peers) == 0 {
 		return errors.New("there is no peer yet")
 	}
-	var height hexutil.Uint64
-	if err := c.call(ctx, &height, "eth_blockNumber"); err != nil {
+	var head struct{ Number, Timestamp hexutil.Uint64 }
+	if err := c.call(ctx, &head, "eth_getBlockByNumber", "latest", false); err != nil {
 		return err
 	}
-	if height == 0 {
+	missingPeers := len(n.peersOf(c.settings.ordinal)) - len(peers)
+	rejoinErr := c.rejoin.check(time.Now(), missingPeers, time.Unix(int64(head.Timestamp), 0))
+	if head.Number == 0 {
 		return errors.New("no block has been seen yet")
 	}
-	return nil
+	return rejoinErr
 }
