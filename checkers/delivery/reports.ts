@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { faultTraits } from "../../schema/faults/faults.ts";
 import type { Measurements } from "../../schema/results/run-files.ts";
 import { endOfFault, type FaultEvidence, type RunSpec } from "../../schema/run/spec.ts";
 import type { Tables } from "../../workloads/core/write-parquet.ts";
@@ -315,7 +316,8 @@ const missingReportProblem = (pod: string) => ({
 });
 
 const restartsPeer = ({ kind, members }: FaultEvidence, peer: number): boolean =>
-  (kind === "kill" || kind === "start") && members.some(({ ordinal }) => ordinal === peer);
+  (faultTraits[kind].erases ?? faultTraits[kind].startsLate) !== undefined &&
+  members.some(({ ordinal }) => ordinal === peer);
 
 /**
  * Returns how long a peer was still missing writes after a fault ended, or after its restart if the fault killed it.
