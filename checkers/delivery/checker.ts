@@ -1,4 +1,5 @@
 import type { Experiment } from "../../schema/experiment.ts";
+import { kindNeeds } from "../../schema/faults/faults.ts";
 import type { BuiltInChecker } from "../checker.ts";
 import { maxPairwisePeers, peerTables } from "./tables.ts";
 
@@ -68,6 +69,8 @@ export const delivery: BuiltInChecker = {
     const rule = scopes.length === 0 ? undefined : pairProblem(system.members(experiment.network), scopes);
     return rule === undefined ? undefined : { rule, fix: [{ [`${place}.metric`]: subject }, drop] };
   },
+  // Delivery is measured between peers that have not restarted, and a rollout leaves none.
+  scenarioSettings: (_, kind) => (kind !== undefined && kindNeeds(kind, "rollout") ? null : {}),
   judge: async (run) => (await import("./judge.ts")).judge(run),
 };
 

@@ -56,6 +56,12 @@ test("still reports the latency of the other peers if a killed peer never restar
   });
 });
 
+test.each(["kill", "evict", "stop", "memory"])("expects the restart of a peer after the fault %s", (kind) => {
+  const fault = { kind, actedAtMs: 1_000, members: [{ ordinal: 2, readyAtMs: 2_000 }] };
+  const { delivered_ratio } = measured([...healthy, { ...reportOf(2), restarted: true }], fault);
+  expect(delivered_ratio).not.toHaveProperty("problem");
+});
+
 test("the latency of each period comes from the merged histograms of the peers that did not restart", () => {
   const slot = (fromMs: number, us: number, count: number) => ({
     fromMs,
