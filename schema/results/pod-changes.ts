@@ -164,7 +164,7 @@ function plannedExits(members: FaultEvidence["members"], { pod, uid, revision, e
 /** Returns the container exits in a pod that are attributed to a fault. */
 function exitsCausedBy({ kind, container, actedAtMs, members }: FaultEvidence, record: PodRecord) {
   const { uid, ends } = record;
-  const { changes, erases } = faultTraits[kind];
+  const { changes, erases, isGradual } = faultTraits[kind];
   if (changes === "version") return plannedExits(members, record);
   // A program may exit while it restarts, for example until its name resolves. But if it exits repeatedly and never
   // becomes ready, it has not survived the fault.
@@ -172,8 +172,11 @@ function exitsCausedBy({ kind, container, actedAtMs, members }: FaultEvidence, r
   const hit = members.filter(
     (member) => wasTarget(member, uid) || (member.replacementUid === uid && (member.readyAtMs !== null || !isRepeated)),
   );
+  // A member that is still waiting for its turn in a rollout has no reason to exit.
   const during = ends.filter(({ atMs }) =>
-    hit.some(({ readyAtMs }) => isBetween(atMs, actedAtMs, readyAtMs === null ? null : readyAtMs + faultExitGraceMs)),
+    hit.some(({ goneAtMs, readyAtMs }) =>
+      isBetween(atMs, isGradual ? goneAtMs : actedAtMs, readyAtMs === null ? null : readyAtMs + faultExitGraceMs),
+    ),
   );
   if (container === undefined) return during;
   const own = during.filter((end) => end.container === container);

@@ -13,8 +13,9 @@ export interface Turn {
   readonly atMs: number | null;
   readonly tookMs?: number;
   readonly exitCode?: number;
-  /** Changes to the evidence and to the record of the new pod. */
+  /** Changes to the evidence, and to the records of the stopped pod and of the new one. */
   readonly member?: Partial<Member>;
+  readonly stopped?: Partial<PodRecord>;
   readonly replacement?: Partial<PodRecord>;
 }
 
@@ -35,7 +36,7 @@ function turnOf({ atMs, tookMs = 300, exitCode = 0, ...changes }: Turn, ordinal:
   const times = { seenAtMs: endedAtMs, readyAtMs: endedAtMs + startupMs };
   const next = podRecord(pod, { uid: `new-${pod}`, revision: "kv-2", ...times, ...changes.replacement });
   const member = { ...untouched, goneAtMs, replacementUid: next.uid, readyAtMs: next.readyAtMs, ...changes.member };
-  return { member, records: [podRecord(pod, { goneAtMs, shutdown }), next] };
+  return { member, records: [podRecord(pod, { goneAtMs, shutdown, ...changes.stopped }), next] };
 }
 
 /** Analyses a run of 30 s with one planned restart of all three members, which starts after 2 s. */

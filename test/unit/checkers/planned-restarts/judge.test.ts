@@ -36,6 +36,13 @@ test("a change of the pod template from outside makes a rollout invalid", async 
   expect(run.summary.reasons).toMatchObject([{ text: expect.stringContaining("replaced by one with other settings") }]);
 });
 
+test("a crash of a member that waits for its turn is not attributed to the rollout", async () => {
+  const ends = [{ container: "kv", atMs: measureFromMs + 6_000, exitCode: 2, reason: "Error" }];
+  const turns = [{ atMs: 12_000, stopped: { ends } }, { atMs: 10_000 }, { atMs: 2_100 }] as const;
+  const { summary } = await analysePlannedRun("rolling-restart", turns);
+  expect(conclusion(summary)).toMatch(/^the run failed because kv-0 crashed/);
+});
+
 describe("a member that does not shut down on SIGTERM", () => {
   const killed = inTurn({ tookMs: 5_200, exitCode: 137 });
 
