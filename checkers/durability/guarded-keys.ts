@@ -28,6 +28,11 @@ function budgetsOf(
   return [[fault.atMs, budget], ...later.map((atMs) => [atMs, Math.ceil(budget / length)] as const)];
 }
 
+const isWithin = (ms: number, fromMs: number, toMs: number): boolean => ms >= fromMs && ms <= toMs;
+
+const faultNear = (faultsMs: readonly number[], elapsedMs: number): number | undefined =>
+  faultsMs.find((atMs) => isWithin(elapsedMs, atMs - guardBeforeMs, atMs + guardAfterMs));
+
 interface KeyVersion {
   readonly number: number;
   /**
@@ -47,6 +52,8 @@ interface KeyVersion {
 export class GuardedKeys {
   /** The scheduled times of the faults that can lose data, in milliseconds since the start of the load. */
   readonly #faultsMs: readonly number[];
+  /** Those of the times at which sampled keys are protected too. See {@link isNearFault}. */
+  readonly #strictMs: readonly number[];
   readonly #loadMs: number;
   readonly #versions = new Map<string, KeyVersion>();
   /**
@@ -64,16 +71,19 @@ export class GuardedKeys {
       .sort(([, one], [, other]) => one - other);
     this.#budgets = new Map(budgets.map(([atMs, keys]) => [phases.warmupMs + atMs, keys]));
     this.#faultsMs = [...this.#budgets.keys()].sort((one, other) => one - other);
+    this.#strictMs = this.#faultsMs.filter((atMs) =>
+      timed.some((fault) => isWithin(atMs - phases.warmupMs - fault.atMs, 0, crashPointWaitMs(fault))),
+    );
     this.#loadMs = phases.warmupMs + phases.measureMs;
     this.#budgets.set(this.#loadMs, Math.ceil(sampledKeysPerWorker(workers, parameters) / 2));
   }
 
+  /**
+   * Returns true if a sampled key that is written now must get no second write. The rest of a planned restart does not
+   * count, because it can cover most of the load, and the sample would then have no updates and no deletes.
+   */
   isNearFault(elapsedMs = Number.NaN): boolean {
-    return this.#faultNear(elapsedMs) !== undefined;
-  }
-
-  #faultNear(elapsedMs: number): number | undefined {
-    return this.#faultsMs.find((atMs) => elapsedMs >= atMs - guardBeforeMs && elapsedMs <= atMs + guardAfterMs);
+    return faultNear(this.#strictMs, elapsedMs) !== undefined;
   }
 
   /** Returns the current version of a key. */
@@ -84,7 +94,7 @@ export class GuardedKeys {
 
   /** Returns the key for a write or a delete. */
   forWrite(chosen: ChosenKey, { elapsedMs = Number.NaN }: Pick<OperationContext, "elapsedMs">): ChosenKey {
-    const faultMs = this.#faultNear(elapsedMs);
+    const faultMs = faultNear(chosen.sampled === undefined ? this.#faultsMs : this.#strictMs, elapsedMs);
     const followsLoad = elapsedMs > this.#loadMs && chosen.sampled === undefined;
     const known = this.#versions.get(chosen.key);
     if (known === undefined && faultMs === undefined && !followsLoad) return chosen;

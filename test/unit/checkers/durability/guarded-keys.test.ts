@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { GuardedKeys } from "../../../../checkers/durability/guarded-keys.ts";
-import { SampledKeys } from "../../../../checkers/durability/sampled-keys.ts";
+import { type ChosenKey, SampledKeys } from "../../../../checkers/durability/sampled-keys.ts";
 import { WriteLog } from "../../../../checkers/durability/write-log.ts";
 import type { RunSpec } from "../../../../schema/run/spec.ts";
 import { seededRandom } from "../../../../workloads/core/random.ts";
@@ -59,6 +59,14 @@ test("limits how many new key versions are created around a fault, based on the 
   const keys = new GuardedKeys(specOf([crash], 2 ** 20));
   const names = Array.from({ length: 2_000 }, (_, ms) => keys.forWrite({ key: "key" }, { elapsedMs: 5_000 + ms }).key);
   expect(new Set(names).size).toBe(1 + 128);
+});
+
+test("long after the start of a rollout, the experiment's keys are protected, and sampled keys get their second write", () => {
+  const keys = new GuardedKeys(specOf([{ kind: "rolling-restart", atMs: 4_000 }]));
+  const write = (chosen: ChosenKey) => [11_500, 13_500].map((elapsedMs) => keys.forWrite(chosen, { elapsedMs }).key);
+  expect([keys.isNearFault(5_500), keys.isNearFault(11_500)]).toEqual([true, false]);
+  expect(write({ key: "key" })).toEqual(["key", "key-v1"]);
+  expect(write({ key: "sampled-1", sampled: true })).toEqual(["sampled-1", "sampled-1"]);
 });
 
 test("the recovery phase writes to new versions of the experiment's keys, and still updates a sampled key in place", () => {
