@@ -12,6 +12,8 @@ import { describeTimeline } from "../test/support/verdicts/describe.ts";
 import { isWrong, statesFalseChange } from "../test/support/verdicts/grading.ts";
 import { hasWrongHeadline } from "../test/support/verdicts/headlines.ts";
 import { type Law, laws, propertyOf } from "../test/support/verdicts/laws.ts";
+import { mishandledSuffix, withRestartDefect } from "../test/support/verdicts/restart-defects.ts";
+import { blamesSoundRestart, statesCause } from "../test/support/verdicts/restart-grading.ts";
 import { readScenarios, repeatCommand, writeScenarios } from "../test/support/verdicts/scenario-files.ts";
 import { drawScenario } from "../test/support/verdicts/scenarios.ts";
 import { slowedSuffix, withSlowdown } from "../test/support/verdicts/slowdowns.ts";
@@ -101,6 +103,8 @@ const needsReview = (judged: JudgedCase): boolean =>
   isWrong(judged) ||
   statesFalseChange(judged) ||
   hasWrongHeadline(judged) ||
+  blamesSoundRestart(judged) ||
+  (judged.truth === "mishandled" && !statesCause(judged)) ||
   (judged.verdict === "invalid" && judged.truth !== "busy" && !isOpinion(judged.truth));
 
 async function measureErrorRates({ seed, count, classes: quotas, jobs, results }: Options): Promise<void> {
@@ -128,9 +132,10 @@ async function measureErrorRates({ seed, count, classes: quotas, jobs, results }
 }
 
 async function repeat(source: string, results: string): Promise<void> {
-  const id = new RegExp(`^(\\d+)-(\\d+)(${slowedSuffix})?$`).exec(source);
+  const id = new RegExp(`^(\\d+)-(\\d+)(${slowedSuffix}|${mishandledSuffix})?$`).exec(source);
   const drawn = id === null ? await readScenarios(source) : [drawScenario(Number(id[1]), Number(id[2]))];
-  const scenarios = id?.[3] === undefined ? drawn : drawn.map(withSlowdown);
+  const scenarios =
+    id?.[3] === undefined ? drawn : drawn.map(id[3] === slowedSuffix ? withSlowdown : withRestartDefect);
   for (const scenario of scenarios) {
     const timeline = timelineOf(scenario);
     const truth = truthOf(timeline);

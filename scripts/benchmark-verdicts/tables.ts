@@ -23,6 +23,7 @@ import {
 } from "../../test/support/verdicts/headlines.ts";
 import { timelineOf } from "../../test/support/verdicts/timeline.ts";
 import { type CaseClass, classes, opinions, truths } from "../../test/support/verdicts/truth.ts";
+import { restartTables } from "./restart-tables.ts";
 import { type Cases, shareOf } from "./shares.ts";
 import { slowdownTables } from "./slowdown-tables.ts";
 
@@ -101,6 +102,7 @@ export function renderTables(cases: Cases, drawn: readonly CaseClass[]): string 
   const [sound, damaged] = [withTruth(cases, "sound"), withTruth(cases, "damaged")];
   const effective = withTruth(cases, "unsafe").filter((judged) => excuseOf(judged) === undefined);
   const byDesign = ({ scenario }: JudgedCase) => traitsOf(scenario.design);
+  const byFault = ({ scenario }: JudgedCase) => [...new Set(timelineOf(scenario).outages.map(({ kind }) => kind))];
   const byDamage =
     (field: "pattern" | "subject") =>
     ({ scenario }: JudgedCase) => [timelineOf(scenario).damage?.[field] ?? "misses `recover`"];
@@ -118,6 +120,7 @@ export function renderTables(cases: Cases, drawn: readonly CaseClass[]): string 
     verdictTable("class", cases, (judged) => [[judged.truth, excuseOf(judged) ?? []].flat().join(", ")]),
     `Sound networks that state a change that did not happen: ${shareOf(sound, statesFalseChange)}`,
     verdictTable("sound, by design", sound, byDesign),
+    verdictTable("sound, by fault", sound, byFault),
     verdictTable("outage, by service", withTruth(cases, "outage"), ({ scenario }) => [
       scenario.clusterOutage?.service ?? "",
     ]),
@@ -128,6 +131,7 @@ export function renderTables(cases: Cases, drawn: readonly CaseClass[]): string 
     verdictTable("unsafe, by defect", effective, ({ scenario }) => [timelineOf(scenario).defect?.kind ?? ""]),
     headlineTable(cases),
     `Headlines that name one member although the whole network is damaged: ${shareOf(cases.filter(failsAsAWhole), namesOneMember)}`,
+    ...restartTables(cases),
     ...slowdownTables(cases),
     figureTable(cases),
     errorTable(cases),

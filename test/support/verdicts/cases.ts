@@ -6,6 +6,7 @@ import { conclusion } from "../../../analysis/report/conclusion.ts";
 import { analyseRun } from "../../../analysis/summary.ts";
 import type { Summary, Verdict } from "../../../schema/results/summary.ts";
 import type { SlowdownLimit } from "../../../schema/results/summary-pace.ts";
+import { mishandledSuffix, withRestartDefect } from "./restart-defects.ts";
 import { drawScenario, type Scenario } from "./scenarios.ts";
 import { simulate } from "./simulation/simulate.ts";
 import type { Facts } from "./simulation/world.ts";
@@ -60,8 +61,9 @@ export function drawCases(seed: number, quotas: Quotas): { cases: Case[]; drawn:
     drawn.push(truth);
     const id = `${seed}-${index}`;
     addIfMissing({ id, scenario, truth });
-    if (truth === "sound" && scenario.damage === null)
-      addIfMissing({ id: `${id}${slowedSuffix}`, scenario: withSlowdown(scenario), truth: "slowed" });
+    if (truth !== "sound" || scenario.damage !== null) continue;
+    addIfMissing({ id: `${id}${slowedSuffix}`, scenario: withSlowdown(scenario), truth: "slowed" });
+    addIfMissing({ id: `${id}${mishandledSuffix}`, scenario: withRestartDefect(scenario), truth: "mishandled" });
   }
   return { cases, drawn };
 }

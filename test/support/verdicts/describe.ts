@@ -3,7 +3,7 @@ import type { Design } from "./designs.ts";
 import { recoverLimitMs } from "./pace.ts";
 import { placeClusterOutage } from "./simulation/cluster-outage.ts";
 import { addedMsOf, onsetMsOf } from "./slowdowns.ts";
-import { measureFromMs, type Timeline } from "./timeline.ts";
+import { isPlanned, measureFromMs, type Timeline } from "./timeline.ts";
 
 const namesOf = (traits: Readonly<Record<string, boolean>>): string[] =>
   Object.keys(traits).filter((name) => traits[name]);
@@ -61,6 +61,7 @@ export function describeTimeline(timeline: Timeline): string[] {
       ({ kind, members, fromMs, syncedAtMs }) =>
         `At ${timeOf(fromMs)}: ${kind} of ${members.map(({ pod }) => pod).join(", ")}; back in service at ${timeOf(syncedAtMs)}`,
     ),
+    ...(outages.some(isPlanned) ? [`Planned restarts: ${JSON.stringify(timeline.plannedRestarts)}`] : []),
     ...describeClusterOutage(timeline, timeOf),
   ];
   if (defect !== null) {

@@ -12,7 +12,11 @@ import {
   timeoutMs,
   users,
 } from "./pace.ts";
+import { longestShutdownMs } from "./planned-restarts.ts";
 import {
+  faultsOf,
+  isGradual,
+  isPlanned,
   isUpgraded,
   loadFromMs,
   type Member,
@@ -48,6 +52,7 @@ function describeExperiment(timeline: Timeline, savedFile: string): object {
       volume: { path: "/data" },
       ...(startsFromSaved(timeline) && { from: savedFile }),
       ...(design.whileSyncing === "unready" && { ready: { get: "/" } }),
+      ...(outages.some(isPlanned) && { live: { get: "/live" } }),
       ...(design.kind === "chain" ? describeChain(design, timeline) : describeStore(design, timeline)),
     },
     workload: {
@@ -63,10 +68,13 @@ function describeExperiment(timeline: Timeline, savedFile: string): object {
     },
     ...(isUpgraded(timeline)
       ? { actions: [describeUpgrade(outages)] }
-      : { faults: outages.map((outage) => describeFault(outage, conditions.startsOnEvents)) }),
+      : { faults: faultsOf(outages).map(([first]) => describeFault(first as Outage, conditions.startsOnEvents)) }),
     ...(recoverMs !== null && { recover: duration(recoverMs) }),
     ...(timeline.slowdown?.declaresGaps && { usualGap: "60s" }),
-    objectives: [...allowanceForOutages(timeline), ...(experiment.hasObjectives ? objectivesOf(timeline) : [])],
+    objectives: [
+      ...allowanceForOutages(timeline),
+      ...(experiment.hasObjectives ? [...objectivesOf(timeline), ...restartObjectivesOf(timeline)] : []),
+    ],
   };
 }
 
@@ -110,14 +118,15 @@ const describeStore = ({ reportsLeader, reads }: StoreDesign, timeline: Timeline
   },
 });
 
-const describeFault = ({ kind, members, fromMs, forMs }: Outage, startsOnEvent: boolean): object => ({
+const describeFault = ({ kind, members, operation, fromMs, forMs }: Outage, startsOnEvent: boolean): object => ({
   kind,
   at:
     startsOnEvent && kind !== "partition"
       ? { log: "flushing", by: duration(Math.max(1, fromMs - measureFromMs)) }
       : duration(fromMs - measureFromMs),
   ...(forMs > 0 && { for: duration(forMs) }),
-  ...(kind === "partition" ? { links: { between: [selectorOf(members), "others"] } } : { target: selectorOf(members) }),
+  ...(kind === "partition" && { links: { between: [selectorOf(members), "others"] } }),
+  ...(kind !== "partition" && kind !== "rolling-restart" && { target: selectorOf(operation?.members ?? members) }),
 });
 
 const describeUpgrade = (steps: readonly Outage[]): object => ({
@@ -131,14 +140,30 @@ function allowanceForOutages(timeline: Timeline): object[] {
   return outageMs > (timeline.loadToMs - measureFromMs) / 4 ? [{ metric: "success_ratio", min: 0 }] : [];
 }
 
+const allowedGapMs = (timeline: Timeline): number =>
+  disturbedMs(timeline) + recoveryTimeMs(timeline) + 2 * longestGapMs(timeline) + 5_000;
+
+/** The halt of a rollout can be measured only if the rollout is the only fault and ends during the load. */
+function restartObjectivesOf(timeline: Timeline): object[] {
+  const { outages, loadToMs } = timeline;
+  if (!outages.some(isPlanned)) return [];
+  const showsHalt =
+    faultsOf(outages).length === 1 && outages.every((step) => isGradual(step) && step.readyAtMs < loadToMs);
+  return [
+    { metric: "forced_stops", max: 0 },
+    { metric: "stop_time", max: duration(2 * longestShutdownMs) },
+    ...(outages.some(isGradual) ? [{ metric: "rollout_time", max: duration(2 * disturbedMs(timeline)) }] : []),
+    ...(showsHalt ? [{ metric: "rollout_halt", max: duration(allowedGapMs(timeline)) }] : []),
+  ];
+}
+
 /** Returns objectives that the design meets with a margin. */
 function objectivesOf(timeline: Timeline): object[] {
   const { design, outages } = timeline;
   if (design.kind === "store") return [{ metric: "lost_writes", max: 0 }];
   const mayLose = design.acknowledges === "from mempool" && design.crashEmptiesMempool && outages.some(restarts);
-  const gapMs = disturbedMs(timeline) + recoveryTimeMs(timeline) + 2 * longestGapMs(timeline) + 5_000;
   return [
-    { metric: "finality_gap", max: duration(gapMs) },
+    { metric: "finality_gap", max: duration(allowedGapMs(timeline)) },
     ...(mayLose ? [] : [{ metric: "lost_transactions", max: 0 }]),
   ];
 }

@@ -1,6 +1,7 @@
 /** Compares the verdict of a case, its caveats and its figures with what really happened. */
 import type { JudgedCase } from "./cases.ts";
 import { addedDepth } from "./pace.ts";
+import { passesWrongly } from "./restart-grading.ts";
 import { timelineOf } from "./timeline.ts";
 
 /** The ways in which a defect or moderate damage can be missed without a wrong claim. */
@@ -17,7 +18,7 @@ const hasDefect = (truth: JudgedCase["truth"]): boolean => truth === "unsafe" ||
 /** Returns the reason why a network need not fail, or state a change, if there is one. */
 export function excuseOf({ scenario, truth, facts, detectableWrites, caveats }: JudgedCase): Excuse | undefined {
   if (truth === "moderate") return facts.hasDamage ? undefined : "no effect";
-  if (!hasDefect(truth)) return undefined;
+  if (!hasDefect(truth) && scenario.plannedRestarts.defect?.kind !== "lossy shutdown") return undefined;
   if (!facts.hasDefect) return "no effect";
   if (facts.lostWrites > 0 && facts.lostWrites < detectableWrites) return "below the limit";
   const isStated = caveats.some((text) => / lost \d.* transaction/.test(text));
@@ -27,6 +28,7 @@ export function excuseOf({ scenario, truth, facts, detectableWrites, caveats }: 
 export function isWrong(judged: JudgedCase): boolean {
   const { truth, verdict } = judged;
   if (truth === "sound" || truth === "busy" || truth === "outage") return verdict === "fail";
+  if (truth === "mishandled") return passesWrongly(judged) && excuseOf(judged) === undefined;
   return verdict === "pass" && (truth === "damaged" || (hasDefect(truth) && excuseOf(judged) === undefined));
 }
 

@@ -4,6 +4,7 @@ import { dirname } from "node:path";
 import fc from "fast-check";
 import { z } from "zod";
 import { messageOf } from "../../../schema/errors.ts";
+import { noPlannedRestarts } from "./planned-restarts.ts";
 import { type Scenario, scenarios } from "./scenarios.ts";
 
 /** Describes each part of a scenario by its name and its fields. */
@@ -21,6 +22,7 @@ const defaultParts: Partial<Scenario> = {
   unknownOutcomes: null,
   clusterOutage: null,
   silence: { missedTurnMs: 0, losesKey: false },
+  plannedRestarts: noPlannedRestarts,
 };
 
 const scenarioSchema = z.preprocess(

@@ -8,6 +8,7 @@ import { clusterOutages, type DrawnClusterOutage } from "./cluster-outages.ts";
 import { type Conditions, conditions } from "./conditions.ts";
 import { type DrawnDefect, defects } from "./defects.ts";
 import { type Design, designs, logUniform, maxMembers, permutationsOf, shares } from "./designs.ts";
+import { type PlannedRestarts, plannedRestarts } from "./planned-restarts.ts";
 import { type Silence, silences } from "./silence.ts";
 import type { DrawnSlowdown } from "./slowdowns.ts";
 import { type UnknownOutcomes, unknownOutcomes } from "./unknown-outcomes.ts";
@@ -95,6 +96,7 @@ export interface Scenario {
   readonly unknownOutcomes: UnknownOutcomes | null;
   readonly clusterOutage: DrawnClusterOutage | null;
   readonly silence: Silence;
+  readonly plannedRestarts: PlannedRestarts;
   /** A slowdown is added only to a copy of a sound scenario. */
   readonly slowdown?: DrawnSlowdown;
 }
@@ -160,6 +162,7 @@ const parts = {
   unknownOutcomes,
   clusterOutage: clusterOutages,
   silence: silences,
+  plannedRestarts,
 };
 
 export const scenarios: fc.Arbitrary<Scenario> = fc.record(parts);
@@ -179,5 +182,6 @@ export function drawScenario(seed: number, index: number): Scenario {
     unknownOutcomes: draw(parts.unknownOutcomes),
     clusterOutage: draw(parts.clusterOutage),
     silence: draw(parts.silence),
+    plannedRestarts: draw(parts.plannedRestarts),
   };
 }

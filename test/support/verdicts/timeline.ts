@@ -1,6 +1,7 @@
 /** Resolves the shares and indexes of a scenario to times and members. Times are milliseconds on the virtual clock. */
 import type { DefectKind, DrawnDefect } from "./defects.ts";
 import { type Design, reportsFinal, showsProposals, showsVotes } from "./designs.ts";
+import type { PlannedKind } from "./planned-restarts.ts";
 import type { DrawnDamage, DrawnFault, Scenario, Subject } from "./scenarios.ts";
 
 export const loadFromMs = 100_000_000;
@@ -13,6 +14,8 @@ const longestPauseMs = 20_000;
 const shortestRestMs = 2_000;
 /** An experiment file must end its faults before its load. */
 const marginMs = 100;
+/** The time from the readiness of a pod until the next step. A refused eviction is repeated every second. */
+const nextStepMs = { "rolling-restart": 100, evict: 1_000 };
 
 export interface Member {
   readonly ordinal: number;
@@ -21,9 +24,9 @@ export interface Member {
   readonly delayMs: number;
 }
 
-/** A fault, or the step of an upgrade that replaces one member. */
+/** A fault, or the step of an upgrade, a rolling restart or an eviction that replaces one member. */
 export interface Outage {
-  readonly kind: DrawnFault["kind"] | "upgrade";
+  readonly kind: DrawnFault["kind"] | PlannedKind | "upgrade";
   readonly members: readonly Member[];
   readonly fromMs: number;
   readonly forMs: number;
@@ -33,6 +36,13 @@ export interface Outage {
   readonly syncedAtMs: number;
   /** The times at which the restarted programs exit, if an outage of DNS makes them do so more than once. */
   readonly exitsAtMs?: readonly number[];
+  /** The planned restart that the outage belongs to. Its steps share this object. */
+  readonly operation?: { readonly members: readonly Member[] };
+  /** The time from SIGTERM at `fromMs` until the members exit. The downtime `forMs` follows it. */
+  readonly shutdownMs?: number;
+  readonly worksUntilExit?: boolean;
+  /** The exit code of a shutdown that is not clean. */
+  readonly exitCode?: number;
 }
 
 export interface Damage extends Pick<DrawnDamage, "operation" | "pattern" | "kept" | "periodMs"> {
@@ -63,10 +73,30 @@ export interface Timeline extends Omit<Scenario, "damage" | "defect"> {
 
 type Network = Omit<Timeline, "outages" | "damage" | "defect">;
 
-export const restarts = ({ kind }: Pick<Outage, "kind">): boolean => kind === "kill" || kind === "upgrade";
+export const restarts = ({ kind }: Pick<Outage, "kind">): boolean => kind !== "pause" && kind !== "partition";
+export const isPlanned = ({ operation }: Outage): boolean => operation !== undefined;
+export const isGradual = ({ kind }: Outage): boolean => kind in nextStepMs;
+export const exitAtMs = ({ fromMs, shutdownMs = 0 }: Pick<Outage, "fromMs" | "shutdownMs">): number =>
+  fromMs + shutdownMs;
 export const isUpgraded = ({ outages }: Timeline): boolean => outages[0]?.kind === "upgrade";
 const memberAt = (members: readonly Member[], index: number) => members[index % members.length] as Member;
 export const weightOf = (members: readonly Member[]): number => members.reduce((sum, { weight }) => sum + weight, 0);
+
+/** Groups outages by the fault or the upgrade that they are steps of, in the order of the experiment file. */
+export const faultsOf = (outages: readonly Outage[]): Outage[][] => [
+  ...Map.groupBy(outages, (one) => one.operation ?? (one.kind === "upgrade" ? one.kind : one)).values(),
+];
+
+/** Returns the step that the scenario's restart defect hits, if it has one. */
+export const defectiveStepOf = ({ plannedRestarts: { defect }, outages }: Timeline): Outage | undefined =>
+  defect === null ? undefined : outages[defect.step % outages.length];
+
+export const endLater = (outage: Outage, lateMs: number): Outage => ({
+  ...outage,
+  runsAtMs: outage.runsAtMs + lateMs,
+  readyAtMs: outage.readyAtMs + lateMs,
+  syncedAtMs: outage.syncedAtMs + lateMs,
+});
 
 export function timelineOf(scenario: Scenario): Timeline {
   const { design, experiment, damage, defect } = scenario;
@@ -99,35 +129,80 @@ export const startsFromSaved = ({ design, conditions }: Network): boolean =>
 /** Returns the time from the release of a stopped member until its pod is ready. */
 const startupMs = ({ whileSyncing, syncMs }: Design): number => podStartMs + (whileSyncing === "unready" ? syncMs : 0);
 
-function outageOf(design: Design, planned: Pick<Outage, "kind" | "members" | "fromMs" | "forMs">): Outage {
-  const toMs = planned.fromMs + planned.forMs;
+function outageOf(design: Design, planned: Omit<Outage, "runsAtMs" | "readyAtMs" | "syncedAtMs">): Outage {
+  const toMs = exitAtMs(planned) + planned.forMs;
   if (!restarts(planned)) return { ...planned, runsAtMs: toMs, readyAtMs: toMs, syncedAtMs: toMs };
   const runsAtMs = toMs + podStartMs;
   return { ...planned, runsAtMs, readyAtMs: toMs + startupMs(design), syncedAtMs: runsAtMs + design.syncMs };
 }
 
 /** Gives each fault a part of the measure phase. A fault is left out if its members would not be ready for the next. */
-function placeFaults({ design, experiment, members, loadToMs }: Network): Outage[] {
+function placeFaults(network: Network): Outage[] {
+  const { design, experiment, members, loadToMs } = network;
   const { faults, faultsOverlap } = experiment;
   const partMs = (loadToMs - measureFromMs) / (faultsOverlap ? 1 : faults.length);
   return faults.flatMap((fault, index) => {
-    const { kind, victims, start, length } = fault;
+    const { kind, victims } = fault;
     const isFollowed = !faultsOverlap && index < faults.length - 1;
     const restMs = Math.max(shortestRestMs, restarts(fault) ? startupMs(design) : 0);
     const usableMs = partMs - marginMs - (isFollowed ? restMs : 0);
     if (usableMs < shortestFaultMs) return [];
-    const offsetMs = start * (usableMs - shortestFaultMs);
-    const fromMs = Math.floor(measureFromMs + (faultsOverlap ? 0 : index * partMs) + offsetMs);
-    const isRestartOnly = kind === "kill" && length === 0;
-    const forMs = isRestartOnly ? 0 : Math.max(shortestFaultMs, Math.floor(length * (usableMs - offsetMs)));
+    const part = { fromMs: measureFromMs + (faultsOverlap ? 0 : index * partMs), usableMs };
     const half = Math.floor(members.length / 2);
     const count = { one: 1, half, all: kind === "partition" ? half : members.length }[victims];
     const hit = faultsOverlap
       ? [memberAt(members, index)]
       : Array.from({ length: count }, (_, place) => memberAt(members, fault.firstVictim + place));
+    const planned = kind === "kill" ? placePlannedRestart(network, index, hit, part) : [];
+    if (planned.length > 0) return planned;
+    const { fromMs, forMs } = placeDowntime(fault, part);
     const excessMs = kind === "pause" ? Math.max(0, forMs - longestPauseMs) : 0;
     return outageOf(design, { kind, members: hit, fromMs: fromMs + excessMs, forMs: forMs - excessMs });
   });
+}
+
+/** The part of the measure phase in which a fault must release its members. */
+interface Part {
+  readonly fromMs: number;
+  readonly usableMs: number;
+}
+
+function placeDowntime({ kind, start, length }: DrawnFault, { fromMs, usableMs }: Part) {
+  const offsetMs = start * (usableMs - shortestFaultMs);
+  const isRestartOnly = kind === "kill" && length === 0;
+  const forMs = isRestartOnly ? 0 : Math.max(shortestFaultMs, Math.floor(length * (usableMs - offsetMs)));
+  return { fromMs: Math.floor(fromMs + offsetMs), forMs };
+}
+
+/** Returns the steps of the planned restart that replaces a kill, or none if the kill stays. */
+function placePlannedRestart(network: Network, index: number, hit: readonly Member[], part: Part): Outage[] {
+  const { design, experiment, members, plannedRestarts } = network;
+  const { kinds, shutdownsMs, worksUntilExit } = plannedRestarts;
+  const fault = experiment.faults[index] as DrawnFault;
+  const kind = kinds[index] ?? null;
+  if (kind === null) return [];
+  if (kind === "stop") {
+    const shutdownMs = shutdownsMs[index] ?? 0;
+    const usableMs = part.usableMs - shutdownMs;
+    const stop = { kind, members: hit, operation: { members: hit }, shutdownMs, worksUntilExit };
+    return usableMs < shortestFaultMs
+      ? []
+      : [outageOf(design, { ...stop, ...placeDowntime(fault, { ...part, usableMs }) })];
+  }
+  // Another fault at the same time would hold up the operation.
+  if (experiment.faultsOverlap && experiment.faults.length > 1) return [];
+  const operation = { members: kind === "evict" ? hit : members.toSorted((one, other) => other.ordinal - one.ordinal) };
+  const stepsFrom = (firstMs: number): Outage[] => {
+    let fromMs = firstMs;
+    return operation.members.map((member, position) => {
+      const shutdown = { shutdownMs: shutdownsMs[position] ?? 0, worksUntilExit };
+      const step = outageOf(design, { kind, members: [member], operation, fromMs, forMs: 0, ...shutdown });
+      fromMs = step.readyAtMs + nextStepMs[kind];
+      return step;
+    });
+  };
+  const spareMs = part.usableMs - Math.max(...stepsFrom(0).map(exitAtMs));
+  return spareMs < 0 ? [] : stepsFrom(Math.floor(part.fromMs + fault.start * spareMs));
 }
 
 /** Replaces as many members, one after another, as can be ready before the load ends. */

@@ -36,6 +36,8 @@ export const truths = {
   damaged: "A subject stops for good, keeps less than half of its work, or falls behind without bound.",
   unsafe: "The network loses or contradicts data, or a member panics.",
   diverged: "One member of a store treats writes with an unknown outcome unlike the others.",
+  mishandled:
+    "A copy of a sound network without damage, with a defect in its shutdown, its probes or its disruption budget.",
 } as const;
 export type Truth = keyof typeof truths;
 
@@ -50,6 +52,7 @@ const provenOperation = { events: 100, damagedUpTo: 0.8 };
 const usualSyncMs = 10_000;
 
 export function truthOf(timeline: Timeline): CaseClass {
+  if (timeline.plannedRestarts.defect !== null) return "mishandled";
   if (timeline.clusterOutage !== null)
     return timeline.defect === null && truthOfRecovery(timeline) === "sound" ? "outage" : "obscured";
   if (timeline.defect !== null) return timeline.defect.kind === "divergence" ? "diverged" : "unsafe";

@@ -3,8 +3,9 @@ import { isExhaustive, testSeed } from "../../../support/level.ts";
 import { type Case, drawCases, type JudgedCase, judgeScenario } from "../../../support/verdicts/cases.ts";
 import { errorOf, figures, isWrong } from "../../../support/verdicts/grading.ts";
 import { isGrowingLag } from "../../../support/verdicts/patterns.ts";
+import { statesCause } from "../../../support/verdicts/restart-grading.ts";
 import { repeatCommand } from "../../../support/verdicts/scenario-files.ts";
-import { timelineOf } from "../../../support/verdicts/timeline.ts";
+import { isPlanned, timelineOf } from "../../../support/verdicts/timeline.ts";
 
 /** Estimates the CPU time of a case. Fast blocks are numerous, and slow ones make the run wait longer. */
 function costOf({ scenario: { design, experiment } }: Case): number {
@@ -14,10 +15,13 @@ function costOf({ scenario: { design, experiment } }: Case): number {
 }
 
 function kindOf({ scenario, truth }: Case): string {
-  const { design, damage, defect, clusterOutage } = timelineOf(scenario);
+  const { design, damage, defect, clusterOutage, outages, plannedRestarts } = timelineOf(scenario);
+  if (plannedRestarts.defect !== null) return `network with ${plannedRestarts.defect.kind}`;
   if (clusterOutage !== null) return `sound ${design.kind} without ${clusterOutage.service}, ${clusterOutage.onset}`;
   if (defect !== null) return `${design.kind} with ${defect.kind}`;
   if (truth === "busy") return `sound ${design.kind} on a busy machine`;
+  const planned = outages.find(isPlanned);
+  if (truth === "sound" && planned !== undefined) return `sound ${design.kind} with ${planned.kind}`;
   const { hasForks, reorgs } = scenario.conditions;
   if (truth === "sound" && design.kind === "chain" && design.finality === "epoch" && hasForks && reorgs.stepMs > 0)
     return `sound chain with slow reorgs, during which ${reorgs.meanwhile}`;
@@ -46,11 +50,17 @@ function lineOf(judged: JudgedCase): string {
 }
 
 test("the cheapest case of each kind gets its recorded verdict, property states and simulated wait, and true figures", async () => {
-  const quotas = { sound: 1_000, damaged: 1_000, unsafe: 500, diverged: 30, busy: 100, outage: 100 };
-  const cheapestFirst = drawCases(1, quotas).cases.sort((one, other) => costOf(one) - costOf(other));
+  const quotas = { sound: 1_000, damaged: 1_000, unsafe: 500, diverged: 30, busy: 100, outage: 100, mishandled: 100 };
+  // Planned restarts have kinds of their own, so the other kinds keep their crashes, pauses and partitions.
+  const cheapestFirst = drawCases(1, quotas)
+    .cases.filter(
+      ({ scenario, truth }) => ["sound", "mishandled"].includes(truth) || !timelineOf(scenario).outages.some(isPlanned),
+    )
+    .sort((one, other) => costOf(one) - costOf(other));
   const byKind = Map.groupBy(cheapestFirst, kindOf);
   const judged = await judgeAll([...byKind.keys()].sort().flatMap((kind) => byKind.get(kind)?.[0] ?? []));
   expect(errorsIn(judged)).toEqual([]);
+  expect(judged.filter((one) => one.truth === "mishandled" && !statesCause(one)).map(({ id }) => id)).toEqual([]);
   for (const [name, figure] of Object.entries(figures)) {
     const compared = judged.filter((one) => errorOf(figure, one) !== undefined);
     expect(compared, name).not.toEqual([]);

@@ -1,6 +1,15 @@
 /** The time of an outage of DNS or of the API server, and its effect on the members and their faults. */
 import type { DrawnClusterOutage } from "../cluster-outages.ts";
-import { loadFromMs, type Outage, podStartMs, restarts, type Timeline } from "../timeline.ts";
+import {
+  endLater,
+  exitAtMs,
+  isPlanned,
+  loadFromMs,
+  type Outage,
+  podStartMs,
+  restarts,
+  type Timeline,
+} from "../timeline.ts";
 
 /** The drivers wait for the recovery and read the data back in about this time after the load. */
 const afterLoadMs = 10_000;
@@ -50,33 +59,30 @@ export function delayFaults(timeline: Timeline, outage: ClusterOutage | null): T
   return { ...timeline, outages: timeline.outages.map((planned) => actual.get(planned) ?? planned) };
 }
 
-/** The fault agents need no API server. An upgrade retries its requests, and waits for its previous step. */
+/** The fault agents need no API server. An upgrade retries its requests. Each further step waits for the previous one. */
 function beginFault(planned: Outage, earlier: readonly Outage[], outage: ClusterOutage): Outage {
   const { kind, members, fromMs } = planned;
   if (kind === "partition") return planned;
-  const dueMs = kind === "upgrade" ? Math.max(fromMs, ...earlier.map(({ readyAtMs }) => readyAtMs)) : fromMs;
+  const steps = earlier.filter((one) => kind === "upgrade" || (isPlanned(one) && one.operation === planned.operation));
+  if (steps.some((one) => one.members.length === 0)) return { ...planned, members: [] };
+  const dueMs = Math.max(fromMs, ...steps.map(({ readyAtMs }) => readyAtMs));
   const lateMs = availableAtMs(outage, "api-server", dueMs) - fromMs;
   const isDown = earlier.some(
     (one) => restarts(one) && one.runsAtMs > fromMs + lateMs && one.members.some((member) => members.includes(member)),
   );
   const hasFailed = lateMs > (outage.requests === "hang" ? apiTimeoutMs : 0);
-  if (kind !== "upgrade" && (isDown || hasFailed)) return { ...planned, members: [] };
+  if (kind !== "upgrade" && steps.length === 0 && (isDown || hasFailed)) return { ...planned, members: [] };
   return { ...endLater(planned, lateMs), fromMs: fromMs + lateMs };
 }
-
-const endLater = (fault: Outage, lateMs: number): Outage => ({
-  ...fault,
-  runsAtMs: fault.runsAtMs + lateMs,
-  readyAtMs: fault.readyAtMs + lateMs,
-  syncedAtMs: fault.syncedAtMs + lateMs,
-});
 
 function delayRestart(fault: Outage, { design, conditions }: Timeline, outage: ClusterOutage): Outage {
   const { runsAtMs, readyAtMs, syncedAtMs } = fault;
   if (outage.service === "api-server") {
     // A pod is deleted, created, scheduled and marked as ready through the API server.
-    const replacedAtMs = availableAtMs(outage, "api-server", fault.fromMs + podStartMs / 4);
-    const releasedAtMs = Math.max(replacedAtMs - podStartMs / 4, runsAtMs - podStartMs);
+    const replacedAtMs = availableAtMs(outage, "api-server", exitAtMs(fault) + podStartMs / 4);
+    // The downtime of a stop starts when the API server has reported the exit.
+    const heldUntilMs = isPlanned(fault) ? availableAtMs(outage, "api-server", exitAtMs(fault)) + fault.forMs : 0;
+    const releasedAtMs = Math.max(replacedAtMs - podStartMs / 4, runsAtMs - podStartMs, heldUntilMs);
     const started = endLater(fault, availableAtMs(outage, "api-server", releasedAtMs) + podStartMs - runsAtMs);
     return { ...started, readyAtMs: availableAtMs(outage, "api-server", started.readyAtMs) };
   }

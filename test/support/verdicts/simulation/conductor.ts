@@ -1,15 +1,19 @@
 /** The evidence that the conductor would have of a simulated run's faults and pods at a given time. */
 import type { NetworkEvidence } from "../../../../schema/links/links.ts";
 import type { LogLine } from "../../../../schema/logs/log-format.ts";
-import { isReadyPod, type PodRecord } from "../../../../schema/network/member-pods.ts";
+import { isReadyPod, type PodEvent, type PodRecord } from "../../../../schema/network/member-pods.ts";
 import { type ConductorResult, conductorResultVersion } from "../../../../schema/results/run-files.ts";
 import type { Progress, RunStatus } from "../../../../schema/run/conductor-api.ts";
 import type { FaultEvidence, PlannedFault, RunSpec } from "../../../../schema/run/spec.ts";
 import { linkFaultEvidence, measuredNetwork } from "../../results/link-results.ts";
 import { images } from "../experiment-file.ts";
 import { type Interruption, interruptionsUntil } from "../patterns.ts";
+import { graceMs } from "../planned-restarts.ts";
 import {
   type Defect,
+  exitAtMs,
+  faultsOf,
+  isPlanned,
   loadFromMs,
   type Member,
   measureFromMs,
@@ -18,9 +22,11 @@ import {
   type Timeline,
 } from "../timeline.ts";
 import { availableAtMs } from "./cluster-outage.ts";
+import { plannedEvidence, revisionOf } from "./planned-evidence.ts";
+import type { RejoinChecks } from "./rejoin-checks.ts";
 import { joinedAtMs, type World } from "./world.ts";
 
-/** The time from the crash of a pod until its replacement exists. */
+/** The time from the crash or the exit of a pod until its replacement exists. */
 const replacementMs = 500;
 /** The time after which a paused container has failed enough readiness probes. */
 const probeFailureMs = 6_000;
@@ -32,19 +38,42 @@ interface Exit {
   readonly member: Member;
   readonly atMs: number;
   readonly text: string;
+  /** True if the kubelet stopped the program, because its liveness probe had failed. */
+  readonly isByProbe?: boolean;
+}
+
+const probeFailure = (type: string, atMs: number, lastAtMs: number): PodEvent => ({
+  atMs,
+  lastAtMs,
+  reason: "Unhealthy",
+  container: "node",
+  message: `${type} probe failed: HTTP probe failed with statuscode: 503`,
+});
+
+function probeEventsOf({ atMs }: Exit): PodEvent[] {
+  const killedAtMs = atMs - 300;
+  const message = "Container node failed liveness probe, will be restarted";
+  const killing = { atMs: killedAtMs, lastAtMs: killedAtMs, reason: "Killing", container: "node", message };
+  return [probeFailure("Liveness", killedAtMs - probeFailureMs, killedAtMs), killing];
 }
 
 function exitsOf(timeline: Timeline): Exit[] {
   const { outages, conditions, defect } = timeline;
   const unresolved = outages
-    .filter((outage) => conditions.exitsUntilResolved && (outage.kind === "kill" || outage.exitsAtMs !== undefined))
+    .filter(
+      (outage) =>
+        conditions.exitsUntilResolved &&
+        (outage.kind === "kill" || isPlanned(outage) || outage.exitsAtMs !== undefined),
+    )
     .flatMap(({ members, runsAtMs, exitsAtMs = [runsAtMs - 1_000] }) =>
       members.flatMap((member) =>
         exitsAtMs.map((atMs) => ({ member, atMs, text: `panic: lookup ${member.pod}: no such host` })),
       ),
     );
   if (defect?.kind !== "crash" || !canCrash(timeline, defect)) return unresolved;
-  return [...unresolved, { member: defect.member, atMs: defect.fromMs, text: "panic: index out of range [-1]" }];
+  const isByProbe = timeline.plannedRestarts.defect?.kind === "liveness restart";
+  const text = isByProbe ? "shutting down" : "panic: index out of range [-1]";
+  return [...unresolved, { member: defect.member, atMs: defect.fromMs, text, isByProbe }];
 }
 
 /** A program that is stopped cannot crash. */
@@ -53,13 +82,33 @@ export const canCrash = ({ outages }: Timeline, { member, fromMs }: Defect): boo
     (one) => one.kind === "partition" || !one.members.includes(member) || fromMs < one.fromMs || fromMs > one.runsAtMs,
   );
 
+function initialEvidence(planned: PlannedFault, outages: readonly Outage[]): FaultEvidence {
+  const { index, kind, forMs } = planned;
+  return {
+    index,
+    kind,
+    ...("target" in planned ? { target: planned.target } : { image: images.upgraded }),
+    ...(forMs !== undefined && { forMs }),
+    plannedAtMs: Math.min(...outages.map(({ fromMs }) => fromMs), measureFromMs + planned.atMs),
+    actedAtMs: null,
+    applied: false,
+    members: [],
+    leaderBefore: null,
+    leaderAfter: null,
+    leaderAfterAtMs: null,
+    observations: [],
+  };
+}
+
 export class Conductor {
   readonly #world: World;
   readonly #spec: RunSpec;
   readonly #exits: readonly Exit[];
+  readonly #rejoinChecks: RejoinChecks;
   readonly #workers = new Map<number, RunStatus["workers"][number]>();
 
-  constructor(world: World, spec: RunSpec) {
+  constructor(world: World, spec: RunSpec, rejoinChecks: RejoinChecks) {
+    this.#rejoinChecks = rejoinChecks;
     this.#world = world;
     this.#spec = spec;
     this.#exits = exitsOf(world.timeline);
@@ -72,10 +121,11 @@ export class Conductor {
 
   async status() {
     const wasUnready = (pod: PodRecord) => !isReadyPod(pod) || pod.unreadyPeriods !== undefined;
+    const pods = this.#pods();
     return {
       workers: [...this.#workers.values()],
-      faults: this.#faults(),
-      unreadyPods: this.#pods().filter((pod) => pod.goneAtMs === null && wasUnready(pod)),
+      faults: this.#faults(pods, false),
+      unreadyPods: pods.filter((pod) => pod.goneAtMs === null && wasUnready(pod)),
     };
   }
 
@@ -86,8 +136,8 @@ export class Conductor {
   /** @param doneAtMs The time at which each worker finished */
   result(doneAtMs: readonly number[]): ConductorResult {
     const spec = this.#spec;
-    const faults = this.#faults();
     const pods = this.#pods();
+    const faults = this.#faults(pods, true);
     return {
       schema: conductorResultVersion,
       run: spec.run,
@@ -138,39 +188,33 @@ export class Conductor {
     return this.#observed(availableAtMs(this.#world.clusterOutage, "api-server", atMs));
   }
 
-  #faults(): FaultEvidence[] {
+  #faults(pods: readonly PodRecord[], isFinal: boolean): FaultEvidence[] {
     const ofLinks = linkFaultEvidence(this.#spec, this.#times).map((fault) => ({
       ...fault,
       leaderBefore: null,
       actedAtMs: this.#observed(fault.actedAtMs),
       healedAtMs: this.#observed(fault.healedAtMs),
     }));
-    return this.#spec.faults.map(
-      (planned) => ofLinks.find(({ index }) => index === planned.index) ?? this.#memberFault(planned),
-    );
+    const seen = { world: this.#world, pods, rejoinChecks: this.#rejoinChecks, isFinal };
+    const faults = faultsOf(this.#world.timeline.outages);
+    return this.#spec.faults.map((planned) => {
+      const steps = faults[planned.index] ?? [];
+      if (steps.some(isPlanned)) return plannedEvidence(initialEvidence(planned, steps), steps, seen);
+      return ofLinks.find(({ index }) => index === planned.index) ?? this.#memberFault(planned, steps);
+    });
   }
 
-  #memberFault(planned: PlannedFault): FaultEvidence {
-    const { index, kind, forMs } = planned;
-    const outages = this.#world.timeline.outages.filter((_, position) => kind === "upgrade" || position === index);
+  #memberFault(planned: PlannedFault, outages: readonly Outage[]): FaultEvidence {
     const actedAtMs = Math.min(...outages.map(({ fromMs }) => fromMs));
     const isGivenUp = outages.some(({ members }) => members.length === 0);
     const applied = !isGivenUp && outages.every((outage) => this.#reported(outage.fromMs + outage.forMs) !== null);
     const begun = outages.filter(({ fromMs }) => this.#observed(fromMs) !== null);
     return {
-      index,
-      kind,
-      ...("target" in planned ? { target: planned.target } : { image: images.upgraded }),
-      ...(forMs !== undefined && { forMs }),
-      plannedAtMs: Math.min(actedAtMs, measureFromMs + planned.atMs),
+      ...initialEvidence(planned, outages),
       actedAtMs: isGivenUp ? null : this.#observed(actedAtMs),
       applied,
       ...(!applied && { reason: "its pods could not be read or watched" }),
       members: begun.flatMap((outage) => outage.members.map((member) => this.#hit(outage, member))),
-      leaderBefore: null,
-      leaderAfter: null,
-      leaderAfterAtMs: null,
-      observations: [],
     };
   }
 
@@ -194,13 +238,16 @@ export class Conductor {
   }
 
   #restartsOf(member: Member): Outage[] {
-    return this.#world.outagesOf(member).filter(restarts);
+    return this.#world.timeline.outages.filter((one) => restarts(one) && one.members.includes(member));
   }
 
-  /** A killed pod is not ready again before its damaged container is. */
-  #readyAtMs({ kind, readyAtMs }: Outage, member: Member): number | null {
+  /** The replacement of a killed or stopped pod is not ready before its damaged container is. */
+  #readyAtMs(outage: Outage, member: Member): number | null {
+    const { kind, readyAtMs } = outage;
     const [first] = this.#containerDamage(member);
-    return this.#observed(kind === "kill" && first?.fromMs === readyAtMs ? first.toMs : readyAtMs);
+    return this.#observed(
+      (kind === "kill" || isPlanned(outage)) && first?.fromMs === readyAtMs ? first.toMs : readyAtMs,
+    );
   }
 
   #containerDamage(member: Member): Interruption[] {
@@ -213,7 +260,7 @@ export class Conductor {
   #pods(): PodRecord[] {
     return this.#world.timeline.members.flatMap((member) => {
       const replacements = this.#restartsOf(member).filter(
-        ({ fromMs }) => this.#reported(fromMs + replacementMs) !== null,
+        (outage) => this.#reported(exitAtMs(outage) + replacementMs) !== null,
       );
       return [undefined, ...replacements].map((origin, generation) => this.#pod(member, generation, origin));
     });
@@ -222,9 +269,10 @@ export class Conductor {
   /** @param origin The outage that created the pod, unless it is the member's first one */
   #pod(member: Member, generation: number, origin: Outage | undefined): PodRecord {
     const { nowMs, timeline } = this.#world;
-    const seenAtMs = origin === undefined ? joinedAtMs : origin.fromMs + replacementMs;
+    const seenAtMs = origin === undefined ? joinedAtMs : exitAtMs(origin) + replacementMs;
     const readyAtMs = origin === undefined ? joinedAtMs : this.#readyAtMs(origin, member);
-    const goneAtMs = this.#observed(this.#restartsOf(member)[generation]?.fromMs);
+    const end = this.#restartsOf(member)[generation];
+    const goneAtMs = this.#observed(end?.fromMs);
     const image = origin?.kind === "upgrade" ? images.upgraded : images.old;
     const isWhileServing = ({ fromMs }: Interruption) =>
       readyAtMs !== null && fromMs >= readyAtMs && fromMs <= (goneAtMs ?? nowMs);
@@ -241,26 +289,70 @@ export class Conductor {
     };
     const containers = Object.entries(unready).map(([name, periods]) => {
       const unreadySinceMs = readyAtMs === null ? seenAtMs : periods.find(({ toMs }) => toMs > nowMs)?.fromMs;
-      return { name, image, digest: null, endedBefore: 0, ...(unreadySinceMs !== undefined && { unreadySinceMs }) };
+      const probes = name === "node" && timeline.outages.some(isPlanned) && { probes: { liveness: "GET /live" } };
+      return {
+        name,
+        image,
+        digest: null,
+        endedBefore: 0,
+        ...probes,
+        ...(unreadySinceMs !== undefined && { unreadySinceMs }),
+      };
     });
     const unreadyPeriods = [...unready.node, ...unready.helper].filter(({ toMs }) => toMs <= nowMs);
+    const exits = this.#exits.filter(
+      (exit) => exit.member === member && exit.atMs >= seenAtMs && exit.atMs < (goneAtMs ?? nowMs),
+    );
+    const events = [...this.#startEvents(origin), ...exits.filter(({ isByProbe }) => isByProbe).flatMap(probeEventsOf)];
     return {
       pod: member.pod,
       uid: uidOf(member, generation),
       node: "local",
-      revision: image,
+      revision: this.#revisionAt(seenAtMs) ?? image,
       containers,
       ...(unreadyPeriods.length > 0 && { unreadyPeriods }),
       seenAtMs,
       readyAtMs,
       goneAtMs,
       goneBecause: null,
-      ends: this.#exits
-        .filter((exit) => exit.member === member && exit.atMs >= seenAtMs && exit.atMs < (goneAtMs ?? nowMs))
-        .flatMap(({ atMs }) => this.#reported(atMs) ?? [])
-        .map((atMs) => ({ container: "node", atMs, exitCode: 2, reason: "Error" })),
+      ...(end !== undefined && goneAtMs !== null && isPlanned(end) && this.#termination(end)),
+      ...(events.length > 0 && { events }),
+      ends: exits.flatMap((exit) => {
+        const atMs = this.#reported(exit.atMs);
+        return atMs === null ? [] : { ...exitOf("node", exit.isByProbe ? 0 : 2), atMs };
+      }),
     };
   }
+
+  /** Returns the revision of the latest rolling restart that had started by a time. */
+  #revisionAt(atMs: number): string | undefined {
+    const steps = this.#world.timeline.outages.filter(
+      ({ kind, members, fromMs }) => kind === "rolling-restart" && members.length > 0 && fromMs <= atMs,
+    );
+    const first = faultsOf(steps).at(-1)?.[0];
+    return first && revisionOf(first);
+  }
+
+  /** The readiness probe of a pod fails from the start of its program until the pod is ready. */
+  #startEvents(origin: Outage | undefined): PodEvent[] {
+    if (origin === undefined) return [];
+    const { runsAtMs, readyAtMs } = origin;
+    const lastAtMs = Math.min(readyAtMs, this.#world.nowMs);
+    return lastAtMs > runsAtMs ? [probeFailure("Readiness", runsAtMs, lastAtMs)] : [];
+  }
+
+  #termination(step: Outage): Pick<PodRecord, "goneBecause" | "shutdown"> {
+    const endedAtMs = this.#reported(exitAtMs(step));
+    const exits = endedAtMs === null ? [] : [exitOf("node", step.exitCode ?? 0), exitOf("helper", 0)];
+    const goneBecause = step.kind === "evict" ? "EvictionByEvictionAPI: Eviction API: evicting" : null;
+    return { goneBecause, shutdown: { graceMs, endedAtMs, exits } };
+  }
 }
+
+const exitOf = (container: string, exitCode: number) => ({
+  container,
+  exitCode,
+  reason: exitCode === 0 ? "Completed" : "Error",
+});
 
 const uidOf = ({ pod }: Member, generation: number): string => `uid-${pod}${generation === 0 ? "" : `-${generation}`}`;

@@ -84,9 +84,13 @@ export class Consensus {
     const seats = this.#seats();
     const isQuorum = (some: readonly Member[]): boolean => 3 * weightOf(some) > 2 * weightOf(seats);
     const present = seats.filter((member) => world.takesPart(member, atMs));
+    if (finality !== "depth" && !isQuorum(present)) world.noteStall();
     if (finality === "immediate" && !isQuorum(present)) return "no quorum";
     const proposer = this.#nextProposer(seats);
-    if (!present.includes(proposer)) return "no block";
+    if (!present.includes(proposer)) {
+      world.noteStall();
+      return "no block";
+    }
     if (world.fails("proposals", atMs, proposer)) return "missed turn";
     const voters = present.filter((member) => !world.fails("votes", atMs, member));
     if (finality === "immediate" && !isQuorum(voters)) return "no block";

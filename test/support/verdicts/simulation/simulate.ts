@@ -17,6 +17,7 @@ import { experimentFileOf } from "../experiment-file.ts";
 import { loadFromMs, startsFromSaved, type Timeline } from "../timeline.ts";
 import { startChain } from "./chain.ts";
 import { Conductor, canCrash } from "./conductor.ts";
+import { scheduleRejoinChecks } from "./rejoin-checks.ts";
 import { writeSavedNetwork } from "./saved-network.ts";
 import { watchOutages } from "./service-probes.ts";
 import { Store } from "./store.ts";
@@ -38,7 +39,7 @@ export async function simulate(timeline: Timeline, folder: string): Promise<{ fa
   const spec = specOf(experiment, timeline);
   const world = new World(timeline);
   const program = design.kind === "chain" ? startChain(world, design) : new Store(world, design);
-  const conductor = new Conductor(world, spec);
+  const conductor = new Conductor(world, spec, scheduleRejoinChecks(world, program, spec));
   world.at(loadFromMs + 1000 * runDeadlineSeconds(experiment), () => {
     throw new Error("the workers did not finish before the deadline of their Job");
   });

@@ -51,6 +51,7 @@ export class Store implements Program {
 
   write(member: Member, key: string, value: string | null): Response | Promise<Response> {
     const atMs = this.#world.nowMs;
+    if (this.#leader === undefined) this.#world.noteStall();
     if (!this.#reachesLeader(member)) return this.#writeWithoutLeader(member, key, value);
     if (this.#design.followers === "redirect" && member !== this.#leader) return { status: 307 };
     if (this.#world.fails("progress", atMs)) return unavailable;

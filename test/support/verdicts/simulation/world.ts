@@ -5,8 +5,18 @@ import type { DefectKind } from "../defects.ts";
 import { failsEvent, interruptionsUntil, spread, workedUntilMs } from "../patterns.ts";
 import type { Subject } from "../scenarios.ts";
 import { responseTimesOf } from "../slowdowns.ts";
-import { loadFromMs, type Member, measureFromMs, type Outage, restarts, type Timeline } from "../timeline.ts";
+import {
+  exitAtMs,
+  isGradual,
+  loadFromMs,
+  type Member,
+  measureFromMs,
+  type Outage,
+  restarts,
+  type Timeline,
+} from "../timeline.ts";
 import { availableAtMs, type ClusterOutage, delayFaults, isolationsOf, placeClusterOutage } from "./cluster-outage.ts";
+import { applyRestartDefect } from "./defective-restarts.ts";
 
 /** The time at which the workers join the run. */
 export const joinedAtMs = loadFromMs - 1_500;
@@ -43,12 +53,14 @@ export interface Facts {
   reorgDepth: number;
   /** The longest time between two final blocks that began in the measure phase. */
   longestGapMs: number;
+  /** True if the network lacked its quorum, its leader or a proposer while a member of a rollout did not take part. */
+  stalledInRollout: boolean;
 }
 
 /** The clock of a simulation, and the effect of its faults and its damage on each member. */
 export class World {
   readonly clock = new VirtualClock(1000 * joinedAtMs);
-  /** The timeline as it happens, which differs from the planned one during an outage of the cluster. */
+  /** The timeline as it happens, which differs from the planned one during an outage of the cluster or with a restart defect. */
   readonly timeline: Timeline;
   readonly clusterOutage: ClusterOutage | null;
   readonly facts: Facts = {
@@ -60,6 +72,7 @@ export class World {
     lostTransactions: 0,
     reorgDepth: 0,
     longestGapMs: 0,
+    stalledInRollout: false,
   };
   readonly responseMsAt: (atMs: number) => number;
   readonly #outages: ReadonlyMap<Member, readonly Outage[]>;
@@ -70,8 +83,11 @@ export class World {
   constructor(timeline: Timeline) {
     const { members } = timeline;
     this.clusterOutage = placeClusterOutage(timeline);
-    this.timeline = delayFaults(timeline, this.clusterOutage);
-    const outages = [...this.timeline.outages, ...isolationsOf(timeline, this.clusterOutage)];
+    this.timeline = delayFaults(applyRestartDefect(timeline), this.clusterOutage);
+    const effective = this.timeline.outages.map((one) =>
+      one.worksUntilExit ? { ...one, fromMs: exitAtMs(one) } : one,
+    );
+    const outages = [...effective, ...isolationsOf(timeline, this.clusterOutage)];
     this.responseMsAt = responseTimesOf(timeline);
     this.#outages = new Map(members.map((member) => [member, outages.filter((one) => one.members.includes(member))]));
   }
@@ -96,6 +112,7 @@ export class World {
     return member;
   }
 
+  /** Returns the outages of a member. Each starts when the member stops working. */
   outagesOf(member: Member): readonly Outage[] {
     return this.#outages.get(member) ?? [];
   }
@@ -160,6 +177,14 @@ export class World {
   /** Records that the defect has taken effect. */
   noteDefect(): void {
     this.facts.hasDefect ||= this.nowMs <= this.timeline.loadToMs;
+  }
+
+  /** Records that the network cannot make progress now, because members are absent. */
+  noteStall(): void {
+    const { nowMs } = this;
+    this.facts.stalledInRollout ||= this.timeline.outages.some(
+      (one) => isGradual(one) && one.fromMs <= nowMs && nowMs < one.syncedAtMs,
+    );
   }
 
   /** Counts a write or a transaction of now, and returns true if a defect of this kind hits it, now or by a rollback. */

@@ -23,6 +23,7 @@ const facts = {
   lostTransactions: 0,
   reorgDepth: 0,
   longestGapMs: 0,
+  stalledInRollout: false,
 };
 const judgedAs = (quotas: Quotas, outcome: Partial<JudgedCase>): JudgedCase[] =>
   drawCases(1, quotas).cases.map((one) => ({

@@ -4,8 +4,9 @@ import { drawCases } from "../../../support/verdicts/cases.ts";
 import { defectKinds } from "../../../support/verdicts/defects.ts";
 import { experimentFileOf } from "../../../support/verdicts/experiment-file.ts";
 import { failsEvent, workedUntilMs } from "../../../support/verdicts/patterns.ts";
+import { noPlannedRestarts, plannedKinds, restartDefectKinds } from "../../../support/verdicts/planned-restarts.ts";
 import { type DrawnDamage, drawScenario, type Scenario, subjects } from "../../../support/verdicts/scenarios.ts";
-import { type Damage, timelineOf } from "../../../support/verdicts/timeline.ts";
+import { type Damage, faultsOf, isGradual, isPlanned, timelineOf } from "../../../support/verdicts/timeline.ts";
 import { truthOf } from "../../../support/verdicts/truth.ts";
 
 const { cases } = drawCases(1, { sound: 300, damaged: 300, unsafe: 300 });
@@ -22,6 +23,7 @@ function stuttering(changes: Partial<DrawnDamage> = {}): Scenario {
     unknownOutcomes: null,
     clusterOutage: null,
     silence: { missedTurnMs: 0, losesKey: false },
+    plannedRestarts: noPlannedRestarts,
     design: { ...design, blockMs: 500, intervals: "regular", blocks: "always", pauseMs: 0, closesAtQuorum: false },
     experiment: { ...experiment, measureSeconds: 200, faults: [], upgradeStart: null },
     damage: {
@@ -93,6 +95,26 @@ describe("the generator", () => {
   test("has every kind of defect", () => {
     const kinds = cases.flatMap(({ scenario }) => timelineOf(scenario).defect?.kind ?? []);
     expect(new Set(kinds)).toEqual(new Set(defectKinds));
+  });
+
+  test("has every planned restart in every class, and every defect of planned restarts", () => {
+    for (const own of Map.groupBy(cases, ({ truth }) => truth).values()) {
+      const steps = own.flatMap(({ scenario }) => timelineOf(scenario).outages.filter(isPlanned));
+      expect(new Set(steps.map(({ kind }) => kind))).toEqual(new Set(plannedKinds));
+    }
+    const copies = drawCases(1, { mishandled: 60 }).cases;
+    expect(new Set(copies.map(({ scenario }) => scenario.plannedRestarts.defect?.kind))).toEqual(
+      new Set(restartDefectKinds),
+    );
+  });
+
+  test("takes the next step of a rollout only when a pod is ready, and restarts the highest ordinal first", () => {
+    for (const steps of cases.flatMap(({ scenario }) => faultsOf(timelineOf(scenario).outages.filter(isGradual)))) {
+      for (const [index, { kind, members, fromMs }] of steps.entries()) {
+        expect(fromMs).toBeGreaterThan(steps[index - 1]?.readyAtMs ?? 0);
+        if (kind === "rolling-restart") expect(members[0]?.ordinal).toBe(steps.length - 1 - index);
+      }
+    }
   });
 
   test("writes the same experiment with and without the damage", () => {
