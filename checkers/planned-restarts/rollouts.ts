@@ -3,8 +3,10 @@ import type { AnalyzedRun } from "../../analysis/checkers/recorded-run.ts";
 import { faultName, formatMs, formatTenths } from "../../analysis/report/format.ts";
 import { probeMessageOf } from "../../schema/results/probe-restarts.ts";
 import { endOfFault, type FaultEvidence, startOfFault } from "../../schema/run/spec.ts";
+import { systemOf } from "../../schema/systems/index.ts";
 import { longerFix, type PropertyFinding, reportDamage } from "../shared/liveness/findings.ts";
 import { limits, never } from "../shared/liveness/limits.ts";
+import { recoverySettingsOf } from "../shared/liveness/settings.ts";
 import { faultTimesOf } from "../shared/liveness/timeline.ts";
 
 /** A period without progress during an operation, in Unix milliseconds. */
@@ -58,10 +60,10 @@ export function judgeUnfinished(run: AnalyzedRun, fault: FaultEvidence): Propert
 
 /**
  * Returns the halts that started during an operation. A halt starts at the last progress, which may precede the
- * operation.
+ * operation. A gap that `usualGap` allows, or that the network also had before the faults, is not a halt.
  */
 export function haltsDuring(run: AnalyzedRun, fault: FaultEvidence): RolloutHalt[] {
-  const { measureFromMs, writeHalts = [], checkerHalts = [] } = run;
+  const { experiment, measureFromMs, writeHalts = [], checkerHalts = [] } = run;
   const all = [
     ...checkerHalts.map(({ from_ms, to_ms, text }) => {
       const toMs = to_ms === null ? endOfRun(run) : measureFromMs + to_ms;
@@ -69,7 +71,13 @@ export function haltsDuring(run: AnalyzedRun, fault: FaultEvidence): RolloutHalt
     }),
     ...writeHalts.map((halt) => ({ ...halt, fault, text: "no write succeeded" })),
   ];
-  return all.filter((halt) => overlaps(halt, fault));
+  const { boundsOneGap, operationGapMs } = recoverySettingsOf(experiment, systemOf(experiment.network)).normal;
+  const unprovoked = all.filter((halt) => halt.fromMs + halt.forMs < faultTimesOf(run.faults).faultsFromMs);
+  const usualMs = Math.max(
+    boundsOneGap ? 0 : operationGapMs,
+    ...unprovoked.map(({ forMs }) => limits.pauseMargin * forMs),
+  );
+  return all.filter((halt) => overlaps(halt, fault) && halt.forMs > usualMs);
 }
 
 const overlaps = ({ fromMs, forMs }: RolloutHalt, fault: FaultEvidence): boolean =>

@@ -22,7 +22,7 @@ faults: ${faults}
 `;
 
 export const allFaults = kv("all", {
-  measure: "165s",
+  measure: "215s",
   faults: `
   - {at: 2s, kind: start, target: {ordinals: [2]}}
   - {at: 12s, for: 7s, kind: partition, links: {isolate: {zone: b}}}
@@ -37,7 +37,10 @@ export const allFaults = kv("all", {
   - {at: 92s, for: 5s, kind: disk, sync: 100ms, target: {share: 1}}
   - {at: 101s, kind: memory, target: {ordinals: [1]}}
   - {at: 116s, kind: corrupt, damage: truncate, fromEnd: 1B, target: {ordinals: [0]}}
-  - {at: 133s, kind: wipe, target: {ordinals: [2]}}`,
+  - {at: 133s, kind: wipe, target: {ordinals: [2]}}
+  - {at: 150s, kind: evict, target: {ordinals: [0]}}
+  - {at: 162s, kind: stop, target: {ordinals: [1]}}
+  - {at: 174s, kind: rolling-restart}`,
 });
 
 export const rewiredMesh = `schema: orrery/v1

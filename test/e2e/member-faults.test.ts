@@ -2,7 +2,7 @@ import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { type FaultKind, memberFaultKinds } from "../../schema/faults/faults.ts";
+import { type FaultKind, faultTraits, memberFaultKinds } from "../../schema/faults/faults.ts";
 import { conductorResultSchema } from "../../schema/results/run-files.ts";
 import type { FaultEvidence } from "../../schema/run/spec.ts";
 import { removeStack } from "../support/cli.ts";
@@ -72,7 +72,8 @@ describe.skipIf(!cluster.available)("member faults on the local cluster", () => 
   test("the store survives every kind of fault without losing a write", () => {
     expectVerdict(run, "pass");
     const kinds = [...faults.map(({ kind }) => kind), "kill", "start", "corrupt", "rewire"];
-    expect(kinds.sort()).toEqual([...memberFaultKinds, "reconfigure"].sort());
+    const abrupt = memberFaultKinds.filter((kind) => !faultTraits[kind].isGraceful); // The others have their own suite.
+    expect(kinds.sort()).toEqual([...abrupt, "reconfigure"].sort());
   });
 
   test("clock: the member's clock is offset during the fault, and is correct before and after it", () => {
