@@ -24,7 +24,7 @@ export function renderReproducerFile(
     const value = tree.get(section, true);
     if (tree.has(section) && (!isCollection(value) || value.items.length === 0)) tree.delete(section);
   }
-  for (const field of ["prepareFor", "stopOnViolation"]) tree.delete(field);
+  for (const field of ["prepareFor", "stopOnViolation", "card"]) tree.delete(field);
   const lines = [
     `${findingTitle(what)} ${formatReproductionRate(counted)}: ${text}.`,
     `Found by \`orrery study ${study}\`.`,
