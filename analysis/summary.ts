@@ -1,5 +1,6 @@
 import { basename, dirname, join, resolve } from "node:path";
 import type { z } from "zod";
+import { chartChangesOf } from "../schema/charts/additions.ts";
 import type { Objective } from "../schema/objectives/objectives.ts";
 import { failoverOperations } from "../schema/objectives/sample-requirements.ts";
 import {
@@ -194,6 +195,7 @@ function summaryOf(data: RunData, whole: CompleteRun | null): z.input<typeof sum
     ...(whole && { blind_spots: whole.checked.flatMap(({ judgement }) => judgement.blindSpots ?? []) }),
     ...(whole && { shown_slowdown: shownSlowdownOf(whole) }),
     ...substitutesOf(data),
+    ...releaseChangesOf(data),
     ...(caveats.length > 0 && { caveats }),
     ...(memoryTrend && { memory_trend: memoryTrend }),
     objectives,
@@ -223,6 +225,11 @@ function summaryOf(data: RunData, whole: CompleteRun | null): z.input<typeof sum
     environment:
       environment && conductor ? { ...environment, images: imagesDuringRun(environment, conductor) } : environment,
   };
+}
+
+function releaseChangesOf({ experiment }: RunData): Pick<Summary, "release_changes"> {
+  const changes = experiment === null ? [] : chartChangesOf(experiment);
+  return changes.length === 0 ? {} : { release_changes: changes };
 }
 
 /** Derives the substitutes from the images that the pods ran, which every entry point and every version records. */

@@ -62,16 +62,16 @@ function experimentCopy(experiment: string): ExampleCopy {
   const missing = included.filter((file) => !existsSync(file));
   const reused = included.filter((file) => existsSync(file) && readFileSync(file, "utf8") !== readExample(file));
   const files = new Map([
-    [resolve(experiment), exampleWithSchemaPath(experiment)],
+    [resolve(experiment), withSchemaPath(readExample(experiment))],
     ...missing.map((file) => [resolve(file), readExample(file)] as const),
   ]);
   return { files, reused };
 }
 
-/** Returns an example with a relative path to the JSON Schema, which editors use for completion and validation. */
-function exampleWithSchemaPath(file: string): string {
+/** Returns an experiment with a relative path to the JSON Schema, which editors use for completion and validation. */
+export function withSchemaPath(experiment: string): string {
   const schema = relative(process.cwd(), join(sourceRoot, "schema/experiment.schema.json"));
-  const text = readExample(file).replace(/^# yaml-language-server:.*\n/, "");
+  const text = experiment.replace(/^# yaml-language-server:.*\n/, "");
   return `# yaml-language-server: $schema=${schema.startsWith(".") ? schema : `./${schema}`}\n${text}`;
 }
 

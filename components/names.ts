@@ -16,5 +16,8 @@ export const agentNamespaceOf = (namespace: string): string => `${namespace}-fau
 /** The start of the names under which a user's Secrets are copied into the namespace. */
 export const secretCopyPrefix = "secret-";
 
+/** The start of the names of the Secrets that store the rendered objects of releases. */
+export const storedReleasePrefix = "orrery-release-";
+
 /** The folder in which the drivers and the conductor find the network's credentials. */
 export const credentialsPath = "/run/orrery/credentials";

@@ -1,7 +1,7 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import type { Resizable } from "../schema/actions/membership-api.ts";
-import type { ExperimentOf } from "../schema/experiment.ts";
+import type { Experiment, ExperimentOf } from "../schema/experiment.ts";
 import type { PlannedExposedPort } from "../schema/run/exposed-port.ts";
 import type { Endpoint } from "../schema/run/spec.ts";
 import type { SystemName } from "../schema/systems/index.ts";
@@ -28,6 +28,8 @@ export interface ComponentArgs<Described> {
   readonly deployed?: Deployed | undefined;
   /** Returns the data of a user's Secret, by `<namespace>/<name>`. @default it is read from the cluster */
   readonly secretData?: ((path: string) => pulumi.Output<Record<string, string>> | undefined) | undefined;
+  /** The secret values of charts, by the keys that stand for them in the experiment. */
+  readonly secretInputs?: Readonly<Record<string, string>> | undefined;
 }
 
 /** The outputs of a network component that the workload, the faults and observability depend on. */
@@ -60,6 +62,8 @@ export interface NetworkHandle {
   readonly database?: { readonly selector: Readonly<Record<string, string>>; readonly port: number };
   /** The ports that Ingresses serve. They must answer at the end of a run as at its start, and must admit the drivers. */
   readonly exposed?: readonly ExposedPortHandle[];
+  /** Returns the chart upgrades of a run for the conductor, if it has any. The text is secret. */
+  readonly planChartUpgrades?: (ofRun: Experiment) => string | undefined;
   /** The pods that Prometheus scrapes. */
   readonly scrapeTargets: readonly ScrapeTarget[];
   /** The resources to wait for. When they are ready, the network can serve requests. */

@@ -2,6 +2,7 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { dataRecordName } from "../schema/actions/upgrades.ts";
 import type { Experiment } from "../schema/experiment.ts";
+import { holdsMembers } from "../schema/faults/faults.ts";
 import { needsLogs } from "../schema/logs/log-format.ts";
 import { withoutGroupPods } from "../schema/network/groups.ts";
 import { declaredZones, readsZoneLabels } from "../schema/placement/declared-zones.ts";
@@ -38,7 +39,6 @@ import {
   faultsNeed,
   hasAgentMemberFaults,
   holdsContainers,
-  holdsMembers,
   requiredExpressions,
   upgradesMembers,
 } from "./workload/run-spec.ts";
@@ -68,7 +68,9 @@ export interface SimulationArgs {
 
 export const simulationType = "orrery:components:Simulation";
 
-export interface DeclarationArgs extends Omit<SimulationArgs, "rootSecret">, Pick<NetworkArgs, "secretData"> {
+export interface DeclarationArgs
+  extends Omit<SimulationArgs, "rootSecret">,
+    Pick<NetworkArgs, "secretData" | "secretInputs"> {
   /** A function can keep the root secret in the namespace. */
   readonly rootSecret: pulumi.Output<string> | ((program: Program) => pulumi.Output<string>);
   /** Distinguishes the resource names of several simulations in one program. */
@@ -87,6 +89,7 @@ export const deploymentNeeds = (experiment: Experiment, target: Pick<ClusterTarg
   holdsContainers: holdsContainers(experiment),
   rollsOut: faultsNeed(experiment, "rollout"),
   evicts: faultsNeed(experiment, "eviction"),
+  upgradesCharts: faultsNeed(experiment, "chart"),
   upgrades: upgradesMembers(experiment),
   proposes: experiment.actions.some(({ upgrade }) => upgrade?.proposal !== undefined),
   replays: systemOf(experiment.network).replaysHistory === true,
@@ -106,7 +109,7 @@ export const deploymentNeeds = (experiment: Experiment, target: Pick<ClusterTarg
  * {@link Conductor}, the {@link Observability} stack and, if `run` is set, a {@link WorkloadRun}.
  */
 export function declareSimulation(parent: pulumi.Resource, name: string, args: DeclarationArgs) {
-  const { experiment, target, connector, secretData, deployed = nothingDeployed, prefix = "" } = args;
+  const { experiment, target, connector, secretData, secretInputs, deployed = nothingDeployed, prefix = "" } = args;
   const needs = deploymentNeeds(experiment, target);
   let record: k8s.core.v1.ConfigMap | undefined;
   const transformations = [
@@ -162,7 +165,18 @@ export function declareSimulation(parent: pulumi.Resource, name: string, args: D
   const networkSecret = saved === undefined ? rootSecret : pulumi.secret(saved.keys.rootSecret);
   const network = createNetwork(
     `${prefix}network`,
-    { experiment, target, namespace, rootSecret: networkSecret, callers, telemetry, deployed, connector, secretData },
+    {
+      experiment,
+      target,
+      namespace,
+      rootSecret: networkSecret,
+      callers,
+      telemetry,
+      deployed,
+      connector,
+      secretData,
+      secretInputs,
+    },
     { ...inside, transformations: [...additions, ...transformations] },
   );
   const members = systemOf(experiment.network).members(experiment.network);

@@ -4,6 +4,7 @@ import { upgradeProblems } from "./actions/upgrade-problems.ts";
 import { collectFindings, measureBeyond, orLess, orMore, type ValidationFinding } from "./advice/fixes.ts";
 import { toProblem } from "./advice/format-fix.ts";
 import { captureProblems } from "./capture/problems.ts";
+import { chartProblems } from "./charts/problems.ts";
 import { experimentRulesOf } from "./checkers/experiment-rules.ts";
 import { nameConflicts } from "./checkers/name-conflicts.ts";
 import { waiverProblems } from "./checkers/waivers.ts";
@@ -37,6 +38,8 @@ import { type AnySystem, systemOf } from "./systems/index.ts";
 
 /** Returns the problems that involve several fields of an experiment that has passed schema validation. */
 export function crossFieldProblems(written: Experiment): Problem[] {
+  const ofReleases = chartProblems(written);
+  if (ofReleases.length > 0) return ofReleases.map(toProblem);
   const system = systemOf(written.network);
   const misplaced = placementProblems(written, system.members(written.network));
   const experiment =

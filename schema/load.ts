@@ -1,6 +1,9 @@
+import { stringify } from "yaml";
 import { z } from "zod";
 import { toProblem } from "./advice/format-fix.ts";
 import { parseOptions, pathText, zodErrorToProblems } from "./advice/zod-issues.ts";
+import type { ReadReleases } from "./charts/describe.ts";
+import { withReleaseFields, withReleasePods } from "./charts/resolve.ts";
 import { fileInputError, InputError, type Problem } from "./errors.ts";
 import { type Experiment, schemaFor, type WrittenExperiment } from "./experiment.ts";
 import { crossFieldProblems, experimentWarnings } from "./experiment-problems.ts";
@@ -58,8 +61,9 @@ export async function loadExperiment(
 /** Reads the files of an experiment once, and returns a function that resolves them with different overrides. */
 export async function experimentLoader(files: string | readonly string[]): Promise<ExperimentLoader> {
   const sources = await Promise.all([files].flat().map((file) => readSource(file)));
+  const releases: ReadReleases = new Map();
   return (changes, options) => {
-    const loaded = readExperiment(sources, changes, options);
+    const loaded = readExperiment(sources, changes, { ...options, releases });
     loadedForms.set(loaded.experiment, loaded);
     return loaded;
   };
@@ -73,7 +77,8 @@ export const objectLoader = (written: unknown): ExperimentLoader =>
 
 /** Returns the loader of generated YAML, such as the `source` of a loaded experiment. Its paths are relative to `file`. */
 export function textLoader(text: string, file: string): ExperimentLoader {
-  return (changes, options) => readExperiment([{ file, text, generated: true }], changes, options);
+  const releases: ReadReleases = new Map();
+  return (changes, options) => readExperiment([{ file, text, generated: true }], changes, { ...options, releases });
 }
 
 const loadedForms = new WeakMap<Experiment, LoadedExperiment>();
@@ -139,7 +144,7 @@ export function parseExperiment(text: string, file: string, options: ParseOption
   return readExperiment([{ text, file }], {}, options);
 }
 
-function readExperiment(sources: readonly Source[], changes: Changes, options: ParseOptions = {}): LoadedExperiment {
+function readExperiment(sources: readonly Source[], changes: Changes, options: ResolveOptions = {}): LoadedExperiment {
   const documents = sources.flatMap(documentsIn);
   const unchanged = sources.length === 1 && Object.keys(changes).length === 0 ? sources[0]?.text : undefined;
   const resources = resourcesIn(documents);
@@ -174,7 +179,10 @@ function readExperiment(sources: readonly Source[], changes: Changes, options: P
   const locate = document?.locate ?? (() => sources[0]?.file);
   const texts = () => withoutExtensionKeys(document?.texts);
   const resolved = resolveExperiment(withoutExtensionKeys(document?.value), locate, { ...options, texts });
-  const source = document?.includes === true ? undefined : unchanged;
+  const { network } = resolved.experiment;
+  const rendered = network.system === "custom" ? network.rendered : undefined;
+  if (rendered !== undefined) document?.set(["network", "rendered"], stringify(rendered));
+  const source = document?.includes === true || rendered !== undefined ? undefined : unchanged;
   const warnings = [...sources.flatMap((one) => one.warnings ?? []), ...resolved.warnings];
   return { ...resolved, warnings, source: source ?? String(document), files: sources.map(({ file }) => file), changes };
 }
@@ -184,12 +192,13 @@ interface ResolveOptions extends ParseOptions {
   readonly translateProblem?: (problem: Problem) => Problem;
   /** Returns the input with numbers and booleans as their source text. Absent if the input is not from a file. */
   readonly texts?: () => unknown;
+  readonly releases?: ReadReleases;
 }
 
 function resolveExperiment(
   written: unknown,
   locate: Locate,
-  { recorded = false, translateProblem = (problem) => problem, texts }: ResolveOptions = {},
+  { recorded = false, translateProblem = (problem) => problem, texts, releases = new Map() }: ResolveOptions = {},
 ): Pick<LoadedExperiment, "experiment" | "warnings"> {
   const withLocation = (problem: Problem): Problem => translateProblem(withSourceLocation(problem, locate));
   if (typeof written !== "object" || written === null || Array.isArray(written)) {
@@ -208,15 +217,17 @@ function resolveExperiment(
     const rule = `this field holds a floating-point number, so ${digits} is rounded.`;
     rounded.push({ path: pathText(path), rule, fix: `Write ${value.toExponential()} if that is close enough.` });
   };
-  const given =
+  const preserved =
     texts === undefined
       ? written
       : preserveScalarSource(written, texts(), () => writtenJsonSchema(schema), warnOfRounding);
+  const { written: given, problems: ofReleases } = withReleaseFields(Object(preserved), releases, recorded);
+  if (ofReleases.length > 0) throw new InputError(ofReleases.map(toProblem).map(withLocation));
   const result = schema.safeParse(given, parseOptions);
   if (!result.success) {
     throw new InputError(zodErrorToProblems(result.error, writtenJsonSchema(schema), given).map(withLocation));
   }
-  const experiment = withPrometheus(result.data);
+  const experiment = withPrometheus(withReleasePods(result.data));
   const problems = recorded ? [] : crossFieldProblems(experiment);
   if (problems.length > 0) {
     throw new InputError(problems.map(withLocation));

@@ -104,6 +104,13 @@ export const suites = {
     setup: ["cluster"],
     covers: ["workloads/conductor/faults", "workloads/conductor/pod-*.ts", "checkers/planned-restarts"],
   },
+  /** Networks from Helm charts, Kustomize folders and manifests. */
+  charts: {
+    level: "ci",
+    include: [...integration("helm"), ...e2e("charts")],
+    setup: ["cluster"],
+    covers: ["schema/charts", "components/custom/releases", "toolchain/charts", "examples/chart"],
+  },
   upgrade: {
     level: "ci",
     onlyIfChanged: true,

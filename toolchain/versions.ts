@@ -25,6 +25,9 @@ const traefikVersion = "3.7.13";
 const actionlintVersion = "1.7.12";
 const kindVersion = "0.30.0";
 const minikubeVersion = "1.38.1";
+const helmVersion = "4.2.0";
+const kustomizeVersion = "5.8.1";
+const kustomizeRelease = `https://github.com/kubernetes-sigs/kustomize/releases/download/kustomize%2Fv${kustomizeVersion}`;
 /** The GoQuorum release number. The Go module in `nodes/quorum` pins the commit of that release. */
 const goquorumVersion = "22.7.4";
 /** The last geth version that can seal Clique blocks. */
@@ -405,6 +408,42 @@ export const tools = {
     condaForge: {
       version: minikubeVersion,
       packages: { "minikube-1.38.1-h280c20c_0": "05975dd3286ec5907ceaaf30e1879e5467f61ec97289cc08774bfadc7c777520" },
+    },
+  },
+  helm: {
+    version: helmVersion,
+    anySystem: true,
+    programs: ["helm"],
+    probe: { command: ["helm", "version", "--short"], pattern: /v(\d+\.\d+\.\d+)/, min: "4.0.0", below: "5.0.0" },
+    release: [
+      {
+        url: `https://get.helm.sh/helm-v${helmVersion}-{os}-{amd64}.tar.gz`,
+        programs: { helm: "{os}-{amd64}/helm" },
+        checksums: `https://get.helm.sh/helm-v${helmVersion}-{os}-{amd64}.tar.gz.sha256sum`,
+      },
+    ],
+    condaForge: {
+      version: helmVersion,
+      packages: {
+        "kubernetes-helm-4.2.0-h519d9b9_0": "3ffe57d53a8e727ac8c896efad0c2cd334bda2aa9d79332a0b63beccbbff693b",
+      },
+    },
+  },
+  kustomize: {
+    version: kustomizeVersion,
+    anySystem: true,
+    programs: ["kustomize"],
+    probe: { command: ["kustomize", "version"], pattern: /v?(\d+\.\d+\.\d+)/, min: "5.0.0", below: "6.0.0" },
+    release: [
+      {
+        url: `${kustomizeRelease}/kustomize_v${kustomizeVersion}_{os}_{amd64}.tar.gz`,
+        programs: { kustomize: "kustomize" },
+        checksums: `${kustomizeRelease}/checksums.txt`,
+      },
+    ],
+    condaForge: {
+      version: kustomizeVersion,
+      packages: { "kustomize-5.8.1-ha8f183a_0": "be2209a7226f840c39efa6a794706dbabcea5638fa4c31c658b513a95d3c8856" },
     },
   },
   goquorum: {

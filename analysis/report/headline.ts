@@ -20,8 +20,9 @@ export function runOriginText({ experiment, system, target, started, run, enviro
   return `${experiment} · ${system} on ${target} · ${when} · run ${run}${commit}${beside}`;
 }
 
-/** Returns one sentence that names the substitutes that ran, or an empty string. */
-export function substitutesText({ substitutes = [] }: Summary): string {
+/** Says how the deployed network differed from the real one. It is empty if there was no difference. */
+export function substitutesText({ substitutes = [], release_changes: changes }: Summary): string {
+  if (changes !== undefined) return `Changes to the releases: ${changes.join("; ")}.`;
   const clauses = substitutes.map(({ program, replaces }) => `${program} instead of ${replaces}`);
   return clauses.length === 0 ? "" : `Substitutes: the network ran ${clauses.join(", and ")}.`;
 }

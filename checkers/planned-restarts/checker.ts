@@ -8,7 +8,7 @@ const hasRollout = (faults: Faults): boolean => faults.some(({ kind }) => faultT
 const isOfRollouts = (metric: string): boolean => metric.startsWith("rollout_");
 const measuresWith = (metric: string, faults: Faults) => (isOfRollouts(metric) ? hasRollout : hasShutdown)(faults);
 
-/** Checks how members behave when they are stopped on purpose: in a stop, an eviction or a rolling restart. */
+/** Checks how members behave when they are stopped on purpose: in a stop, an eviction, a rolling restart or a chart upgrade. */
 export const plannedRestarts: BuiltInChecker = {
   name: "planned-restarts",
   title: "Planned restarts",
@@ -17,8 +17,9 @@ export const plannedRestarts: BuiltInChecker = {
   isEnabled: ({ faults }) => hasShutdown(faults),
   properties: {
     shutdown: { title: "Members shut down on SIGTERM within their grace period" },
-    rollout: { title: "Rolling restarts and evictions end" },
+    rollout: { title: "Rolling restarts, chart upgrades and evictions end" },
     "rollout-progress": { title: "The network makes progress while members restart in turn" },
+    "stable-secrets": { title: "An upgrade with unchanged values changes no Secret" },
   },
   metrics: {
     stop_time: {
@@ -70,6 +71,10 @@ export const plannedRestarts: BuiltInChecker = {
       max: 0,
       needsHealthyCluster: true,
       isCause: true,
+    },
+    "regenerated-secret": {
+      description: "An upgrade with unchanged values changed a Secret.",
+      property: "stable-secrets",
     },
   },
   measuresWith,

@@ -22,8 +22,10 @@ const maxTableRows = 20;
 export function judge(run: AnalyzedRun): BuiltInJudgement {
   const planned = run.faults.filter(({ kind }) => faultTraits[kind].isGraceful);
   const rollouts = planned.filter(({ kind }) => faultTraits[kind].isGradual);
+  const repeated = planned.filter(({ chart }) => chart?.regenerated !== undefined);
   const shutdowns = shutdownsOf(run, planned);
   const findings = Object.entries<Finding>({
+    ...(repeated.length > 0 && { "stable-secrets": judgeSecrets(run, repeated) }),
     shutdown: judgeShutdowns(run, shutdowns),
     ...(rollouts.length > 0 && { rollout: judgeEnds(run, rollouts), "rollout-progress": judgeProgress(run, rollouts) }),
   });
@@ -36,7 +38,9 @@ export function judge(run: AnalyzedRun): BuiltInJudgement {
     tolerated: textsOf("tolerated"),
     violations: findings.flatMap(([, { violation }]) => violation ?? []),
     unknown: findings.flatMap(([property, { unknown }]) => (unknown === undefined ? [] : { ...unknown, property })),
-    notApplicable: rollouts.length > 0 ? [] : ["rollout", "rollout-progress"],
+    notApplicable: ["rollout", "rollout-progress", "stable-secrets"].filter((one) =>
+      findings.every(([name]) => name !== one),
+    ),
     coverage: `${plural(shutdowns.length, "shutdown")} of a member observed.`,
     tables: shutdowns.length === 0 ? [] : [shutdownTable(run, shutdowns)],
   };
@@ -86,10 +90,26 @@ function judgeShutdowns(run: AnalyzedRun, shutdowns: readonly Shutdown[]): Findi
   return { metrics, held };
 }
 
+/** @param upgrades The chart upgrades that changed neither the chart nor a value */
+function judgeSecrets({ measureFromMs }: AnalyzedRun, upgrades: readonly FaultEvidence[]): Finding {
+  const fault = upgrades.find(({ chart }) => chart?.regenerated?.length);
+  if (fault === undefined) return { held: "every Secret kept its data" };
+  const keys = (fault.chart?.regenerated ?? []).map((one) => one.replace(/^(.*)\/(.*)$/, "$2 in Secret $1"));
+  const cause = `an upgrade with unchanged values regenerated ${formatNames(keys)}`;
+  const text = `${cause}; keep the value with Helm's \`lookup\`, or waive \`stable-secrets\` if it may change`;
+  return {
+    violation: { kind: "regenerated-secret", cause, text, atMs: Math.round((fault.actedAtMs ?? 0) - measureFromMs) },
+  };
+}
+
+/** The hooks of a chart upgrade can outlast its rollout. */
+const isUnfinished = (fault: FaultEvidence): boolean =>
+  endOfFault(fault) === null || fault.chart?.doneSteps !== fault.chart?.steps;
+
 const durationOf = (fault: FaultEvidence): number => (endOfFault(fault) ?? never) - (fault.actedAtMs ?? 0);
 
 function judgeEnds(run: AnalyzedRun, rollouts: readonly FaultEvidence[]): Finding {
-  const unfinished = rollouts.filter((fault) => endOfFault(fault) === null).map((fault) => judgeUnfinished(run, fault));
+  const unfinished = rollouts.filter(isUnfinished).map((fault) => judgeUnfinished(run, fault));
   const [first] = unfinished;
   if (first !== undefined) return unfinished.find(({ violation }) => violation !== undefined) ?? first;
   const times = rollouts.map(

@@ -6,7 +6,7 @@ import { endOfFault, type FaultEvidence, startOfFault } from "../../schema/run/s
 import { systemOf } from "../../schema/systems/index.ts";
 import { longerFix, type PropertyFinding, reportDamage } from "../shared/liveness/findings.ts";
 import { limits, never } from "../shared/liveness/limits.ts";
-import { recoverySettingsOf } from "../shared/liveness/settings.ts";
+import { blockingLimitMs, recoverySettingsOf } from "../shared/liveness/settings.ts";
 import { faultTimesOf } from "../shared/liveness/timeline.ts";
 
 /** A period without progress during an operation, in Unix milliseconds. */
@@ -20,15 +20,6 @@ export interface RolloutHalt {
 
 export const endOfRun = ({ conductor }: AnalyzedRun): number =>
   Math.max(...conductor.workers.map(({ doneAtMs }) => doneAtMs ?? 0));
-
-/**
- * Returns the time for which an operation must have waited for a pod. The run waits for the deadline of `readiness`,
- * unless the pod has already missed the earlier deadline of its operations.
- */
-function waitLimitMs({ spec: { recovery } }: AnalyzedRun): number {
-  if (recovery === undefined) return limits.settleMs;
-  return recovery.waived.includes("readiness") ? recovery.unreadyMs : Math.min(recovery.outageMs, recovery.unreadyMs);
-}
 
 /** Reports an operation that did not end. */
 export function judgeUnfinished(run: AnalyzedRun, fault: FaultEvidence): PropertyFinding {
@@ -46,12 +37,15 @@ export function judgeUnfinished(run: AnalyzedRun, fault: FaultEvidence): Propert
   };
   if (unreadyPod === undefined) {
     // The answer of the API server does not depend on the speed of the machine.
-    const cause = `${refusal}, although every pod was ready: "${refused?.refusal}"`;
+    const failure = fault.chart?.failure;
+    const cause = failure
+      ? `${name} failed: ${failure}`
+      : `${refusal}, although every pod was ready: "${refused?.refusal}"`;
     return { violation: { kind: "stuck-rollout", cause, text: cause, atMs: Math.round(sinceMs - run.measureFromMs) } };
   }
   const pods = run.conductor.members?.pods ?? [];
   const waitedMs = endOfRun(run) - faultTimesOf(run.faults, pods).faultsToMs;
-  if (waitedMs < waitLimitMs(run)) return unfinished;
+  if (waitedMs < blockingLimitMs(run.spec.recovery)) return unfinished;
   const message = probeMessageOf(pods.findLast(({ pod }) => pod === unreadyPod)?.events ?? [], "readiness");
   const wait = `waited ${formatMs(endOfRun(run) - sinceMs)} for ${unreadyPod} to become ready`;
   const probe = message === undefined ? "" : `, whose readiness probe failed with "${message}"`;

@@ -47,6 +47,13 @@ export const serviceRecovery: BuiltInChecker = {
       sharesName: true,
       needsHealthyCluster: true,
     },
+    "blocked-pods": {
+      description: "A pod that did not become ready kept Kubernetes from creating others.",
+      property: "readiness",
+      isCause: true,
+      sharesName: true,
+      needsHealthyCluster: true,
+    },
     "unready-container": {
       description: "A container did not become ready again.",
       property: "readiness",

@@ -13,6 +13,7 @@ import { recoverySettingsOf } from "../shared/liveness/settings.ts";
 import type { Judged } from "../shared/liveness/subject.ts";
 import { faultTimesOf, type LoadTimes, loadTimesOf } from "../shared/liveness/timeline.ts";
 import { judgeExposure } from "./judge-exposure.ts";
+import { judgeMissingPods } from "./judge-missing-pods.ts";
 import { judgeService } from "./judge-service.ts";
 import { judgeUpgrades, upgradeBlindSpots } from "./judge-upgrades.ts";
 import { observationsSchema } from "./observations.ts";
@@ -124,6 +125,7 @@ function judgeReadiness(run: AnalyzedRun, context: ServiceContext): { readiness:
     .map((record) => ({ ...record, goneAtMs: null, containers: [] }));
   const outcomes = readinessOutcomes([...present, ...replaced], context);
   const held = `${plural(containers, "container")} in ${plural(present.length, "pod")}`;
-  const readiness = reportOutcomes(run, context.timeline, outcomes, { kind: "unready-container" }) ?? { held };
+  const readiness = judgeMissingPods(run, context.timeline) ??
+    reportOutcomes(run, context.timeline, outcomes, { kind: "unready-container" }) ?? { held };
   return { readiness, pods: outcomes };
 }

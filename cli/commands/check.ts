@@ -3,6 +3,7 @@ import { reportCardRows } from "../../analysis/study/report-card.ts";
 import { writeScenarioFiles } from "../../engine/studies/scenario-files.ts";
 import { enablingLine } from "../../schema/study/card-section.ts";
 import { loadCheck } from "../../schema/study/load.ts";
+import { disabledScenarios } from "../../schema/study/scenarios.ts";
 import { parseListOption, parsePositiveInteger } from "../terminal/options.ts";
 import { openSession } from "../terminal/session.ts";
 import { runAndPrintStudy, type StudyCommandOptions, studyCommand } from "../terminal/study-command.ts";
@@ -35,7 +36,8 @@ export const command = studyCommand()
       return session.console.result(files.join("\n"), files);
     }
     const record = await runAndPrintStudy(study, file, options, session);
-    if (study.base.experiment.card === undefined && options.only === undefined)
+    const { experiment } = study.base;
+    if (experiment.card === undefined && disabledScenarios(experiment).length > 0 && options.only === undefined)
       session.console.info(`To test planned restarts too, add this line to ${file}:\n${enablingLine}`);
     const failed = reportCardRows(record).find(({ state }) => state === "fail");
     if (failed !== undefined)

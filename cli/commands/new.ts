@@ -14,6 +14,7 @@ import { unsupportedMemberFields } from "../../schema/overrides.ts";
 import { isStudy } from "../../schema/study/study.ts";
 import { starterSystem } from "../../schema/systems/index.ts";
 import { isInstalled, sourceRoot } from "../../toolchain/source-root.ts";
+import { draftExperiment, draftMark, releaseAt } from "../custom/chart-experiment.ts";
 import {
   type ExampleCopy,
   exampleCopy,
@@ -23,12 +24,14 @@ import {
   type ProgramSubject,
   pulumiDependencies,
   pulumiProject,
+  withSchemaPath,
 } from "../examples.ts";
 import { type CommonOptions, openSession } from "../terminal/session.ts";
 
 interface NewOptions extends CommonOptions {
   readonly workflow?: boolean;
   readonly pulumi?: boolean;
+  readonly values?: readonly string[];
 }
 
 /** The .gitignore entries for generated files that differ between machines. */
@@ -48,7 +51,11 @@ function examplesHelp(): string {
 
 /** `orrery new [system]`: creates an example experiment or study, and the project files that it needs. */
 export const command = new Command()
-  .argument("[system]", "one of the examples below; with --workflow or --pulumi, also an existing file", starterSystem)
+  .argument(
+    "[system]",
+    "one of the examples below, or the path of a Helm chart, a Kustomize folder or a folder of manifests; with --workflow or --pulumi, also an existing file",
+    starterSystem,
+  )
   .argument("[simulation]", "with --pulumi and Keramik's Network file, the file of its Simulation")
   .option(
     "--workflow",
@@ -58,6 +65,7 @@ export const command = new Command()
     "--pulumi",
     "add a Pulumi program that deploys and runs the experiment, with a stack for each kind of cluster",
   )
+  .option("--values <file...>", "values files for a Helm chart")
   .option("--json", "print the file names as JSON")
   .addHelpText("after", examplesHelp)
   .action(async (system: string, simulation: string | undefined, options: NewOptions, { args }: Command) => {
@@ -66,14 +74,16 @@ export const command = new Command()
     const usesExisting = options.workflow || options.pulumi;
     const existing =
       keramik?.files[0] ?? (usesExisting ? [system, `${system}.yaml`].find(isExperimentFile) : undefined);
-    if (existing === undefined && !exampleNames.includes(system)) {
+    const draft = existing === undefined ? draftFor(system, options) : undefined;
+    if (existing === undefined && draft === undefined && !exampleNames.includes(system)) {
       const fix = `Write one of ${exampleNames.join(", ")}.`;
       throw fileInputError("system", `there is no system or example ${JSON.stringify(system)}.`, fix);
     }
     const project = packageFolder(process.cwd());
-    const experiment = existing ?? `${system}.yaml`;
+    const experiment = existing ?? `${draft?.name ?? system}.yaml`;
     const { files, reused }: ExampleCopy =
-      existing === undefined ? exampleCopy(experiment) : { files: new Map(), reused: [] };
+      (existing ?? draft) === undefined ? exampleCopy(experiment) : { files: new Map(), reused: [] };
+    if (draft !== undefined) files.set(resolve(experiment), withSchemaPath(draft.text));
     // A workflow that ran only the default example would pass without testing the user's own network.
     const tested = [...new Set([...(args.length === 0 ? readdirSync(".").filter(isExperimentFile) : []), experiment])];
     const chains: string[] = [];
@@ -116,9 +126,30 @@ export const command = new Command()
       .concat(buildScripts.map((file) => `sh ${file} && `))
       .join("");
     for (const file of reused) console.info(`${experiment} uses your existing ${file}, which was not overwritten`);
+    if (draft !== undefined) console.info(`complete the lines of ${experiment} that are marked ${draftMark}`);
     const next = options.pulumi === true ? await pulumiSteps(install) : nextSteps(experiment, install);
     console.result(`written: ${written.join(", ")}\n${next}`, written);
   });
+
+/**
+ * Drafts an experiment if the argument is the path of a release. The name of an example takes precedence.
+ *
+ * @throws InputError if the options do not fit the argument
+ */
+function draftFor(path: string, { values, workflow, pulumi }: NewOptions) {
+  const release = exampleNames.includes(path) ? undefined : releaseAt(path, values);
+  if (values !== undefined && release?.helm === undefined)
+    throw fileInputError(
+      "--values",
+      `${path} is not a Helm chart.`,
+      "Name a chart's folder or archive, such as ./chart.",
+    );
+  if (release !== undefined && (workflow || pulumi)) {
+    const fix = "Run the command without the option, complete the file, and then repeat it with the file's name.";
+    throw fileInputError(path, "--workflow and --pulumi need a complete experiment.", fix);
+  }
+  return release && draftExperiment(release);
+}
 
 const isFile = (file: string): boolean => statSync(file, { throwIfNoEntry: false })?.isFile() === true;
 

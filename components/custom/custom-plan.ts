@@ -1,3 +1,4 @@
+import { memberSetsOf } from "../../schema/charts/resolve.ts";
 import type { ExperimentOf } from "../../schema/experiment.ts";
 import { validatorFields } from "../../schema/network/validators.ts";
 import type { Endpoint } from "../../schema/run/spec.ts";
@@ -48,7 +49,7 @@ export interface GroupPlan extends ContainerPlan, Pick<PodSection, "runAsUser" |
   readonly ports: Readonly<Record<string, number>>;
   readonly udpPorts: Readonly<Record<string, number>>;
   readonly group: string;
-  /** Name of the StatefulSet and the Service. */
+  /** Name of the Service, and of the StatefulSet unless it comes from a release. */
   readonly set: string;
   readonly replicas: number;
   /** The DNS suffix of the group's pods. Each pod's host name is `<pod>.<domain>`. */
@@ -106,6 +107,7 @@ export function planGroups(
   images: (name: string) => string,
 ): GroupPlan[] {
   const places = groupSectionsOf(network).map(([group, section]) => {
+    if (network.deploy !== undefined) return { group, section, ...releasePodsOf(network, group, namespace) };
     const set = statefulSetNameOf(group);
     const domain = `${set}.${namespace}.svc.cluster.local`;
     const pods = Array.from({ length: section.replicas }, (_, ordinal) => {
@@ -138,6 +140,19 @@ export function planGroups(
   });
 }
 
+/** Returns the name of the Service that gives a pod of a release a host name even while it is not ready. */
+export const podServiceName = (pod: string): string => `orrery-${pod}`;
+
+function releasePodsOf(network: CustomNetworkSection, group: string, namespace: string) {
+  const sets =
+    group === memberGroup ? memberSetsOf(network) : network.rendered?.sets.filter(({ name }) => name === group);
+  const domain = `${namespace}.svc.cluster.local`;
+  const pods = (sets ?? [])
+    .flatMap(({ name, replicas }) => Array.from({ length: replicas }, (_, ordinal) => `${name}-${ordinal}`))
+    .map((name, ordinal) => ({ name, host: `${podServiceName(name)}.${domain}`, ordinal: String(ordinal) }));
+  return { set: `orrery-group-${group}`, domain, pods };
+}
+
 /** Returns the endpoints of the member group's pods. */
 export const endpointsOf = ({ group, pods, ports }: GroupPlan, network: CustomNetworkSection): Endpoint[] =>
   pods.map(({ name: pod, host }, ordinal) => ({
@@ -148,6 +163,6 @@ export const endpointsOf = ({ group, pods, ports }: GroupPlan, network: CustomNe
     url: `http://${host}:${portOf(ports, undefined)}`,
   }));
 
-/** Returns true if any group runs as root, which the restricted Pod Security Standard forbids. */
+/** Returns true if any group may run as root, which the restricted Pod Security Standard forbids. */
 export const runsAsRoot = (network: CustomNetworkSection): boolean =>
-  groupSectionsOf(network).some(([, { runAsUser }]) => runAsUser === 0);
+  network.deploy !== undefined || groupSectionsOf(network).some(([, { runAsUser }]) => runAsUser === 0);

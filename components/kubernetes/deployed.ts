@@ -1,5 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
+import { storedReleasePrefix } from "../names.ts";
 
 /** A PersistentVolumeClaim or a volume claim template. */
 export interface Claim {
@@ -29,6 +30,8 @@ export interface Deployed {
   readonly claims: readonly Claim[];
   /** The data of each ConfigMap, by name. */
   readonly configMaps: Readonly<Record<string, Readonly<Record<string, string>>>>;
+  /** The data of the Secrets that store rendered releases, by name. Absent if there is none. */
+  readonly releases?: Readonly<Record<string, Readonly<Record<string, string>>>>;
   /**
    * True if claim templates must keep their deployed size, as in a preview. An update deletes the StatefulSets before
    * it grows their volumes, but a preview does not, and the API server's dry run rejects a resized template.
@@ -96,7 +99,11 @@ export function parseDeployedObjects(objects: readonly unknown[]): Deployed {
     objects
       .filter((object) => z.object({ kind: z.literal(kind) }).safeParse(object).success)
       .map((object) => schema.parse(object));
+  const releases = ofKind("Secret", z.looseObject({ metadata: metadataSchema }))
+    .filter(({ metadata }) => metadata.name.startsWith(storedReleasePrefix))
+    .map(({ metadata, data }) => [metadata.name, stringMapSchema.parse(data)]);
   return {
+    ...(releases.length > 0 && { releases: Object.fromEntries(releases) }),
     sets: ofKind("StatefulSet", setSchema),
     claims: ofKind("PersistentVolumeClaim", claimSchema),
     configMaps: Object.fromEntries(
@@ -140,6 +147,7 @@ export function keepClaimTemplates(deployed: Deployed): pulumi.ResourceTransform
       names.set(template.metadata.name, kept.name);
       const { storageClassName: _, ...spec } = template.spec;
       return {
+        ...template,
         metadata: { ...template.metadata, name: kept.name },
         spec: {
           ...spec,

@@ -13,6 +13,7 @@ export const instanceLabel = "app.kubernetes.io/instance";
 export const managedByLabel = "app.kubernetes.io/managed-by";
 export const runLabel = "orrery.dev/run-id";
 const partOf = { label: "app.kubernetes.io/part-of", value: "orrery" } as const;
+export const partOfOrrery = { [partOf.label]: partOf.value };
 /** The `labelSelector` for the objects of all experiments. */
 export const orrerySelector = `${partOf.label}=${partOf.value}`;
 
@@ -21,7 +22,7 @@ export function labelsOf(owner: Owner, runId?: string): Record<string, string> {
   return {
     ...selectorOf(owner),
     "app.kubernetes.io/component": owner.component,
-    [partOf.label]: partOf.value,
+    ...partOfOrrery,
     [managedByLabel]: "pulumi",
     ...(runId === undefined ? {} : { [runLabel]: runId }),
   };

@@ -69,7 +69,7 @@ interface MemberPod extends Omit<PodSpec, "containers"> {
   readonly containers: readonly Container[];
 }
 
-const shellContainer = (target: ClusterTarget, volumeMounts: k8s.types.input.core.v1.VolumeMount[]): Container =>
+export const shellContainer = (target: ClusterTarget, volumeMounts: k8s.types.input.core.v1.VolumeMount[]): Container =>
   containerOf({
     name: podShell.container,
     image: target.images("shell"),

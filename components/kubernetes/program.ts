@@ -16,6 +16,8 @@ export interface ProgramArgs {
   readonly owner: Owner;
   /** The run ID, if the program belongs to a single run. */
   readonly run?: string;
+  /** The labels that select the pods, if Orrery does not describe them. */
+  readonly selector?: Readonly<Record<string, string>> | undefined;
   readonly namespace: NamespaceHandle;
   /** The Pulumi options for all of the program's resources, including `parent`. */
   readonly opts: Options;
@@ -68,7 +70,7 @@ export class Program {
   constructor(args: ProgramArgs, more: Readonly<Record<string, string>> = {}) {
     this.#args = args;
     this.labels = { ...labelsOf(args.owner, args.run), ...more };
-    this.selector = { ...selectorOf(args.owner), ...more };
+    this.selector = { ...(args.selector ?? selectorOf(args.owner)), ...more };
   }
 
   /** Returns a builder for a subset of the program's pods, identified by additional labels. */

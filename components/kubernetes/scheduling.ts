@@ -21,7 +21,7 @@ export function applyScheduling(experiment: Experiment): pulumi.ResourceTransfor
     const tolerations = [...(template.spec.tolerations ?? []), ...tolerationsOf(experiment)];
     const spec = {
       ...template.spec,
-      ...(nodeSelectorTerms.length > 0 && { affinity }),
+      ...(nodeSelectorTerms.length > 0 && { affinity: { ...template.spec.affinity, ...affinity } }),
       ...(tolerations.length > 0 && { tolerations }),
     };
     const metadata = type.endsWith(":DaemonSet")

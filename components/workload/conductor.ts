@@ -2,6 +2,7 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import type { Resizable } from "../../schema/actions/membership-api.ts";
 import { dataRecordName } from "../../schema/actions/upgrades.ts";
+import { deployedKinds } from "../../schema/charts/objects.ts";
 import { holdName, replayClaimName } from "../../schema/run/spec.ts";
 import type { ClusterTarget } from "../cluster-target.ts";
 import { replacedOnChange } from "../kubernetes/await.ts";
@@ -51,6 +52,8 @@ export interface ConductorArgs {
   readonly evicts?: boolean;
   /** True if the conductor may upgrade members to another version. @default false */
   readonly upgrades?: boolean;
+  /** True if the conductor may change the objects of Helm releases. @default false */
+  readonly upgradesCharts?: boolean;
   /** True if the conductor proposes upgrades, for which it needs the network's credentials. @default false */
   readonly proposes?: boolean;
   /** True if the conductor may start a pod on an empty volume to replay the history. @default false */
@@ -123,6 +126,7 @@ export class Conductor extends pulumi.ComponentResource {
       ...(args.rollsOut === true ? [statefulSetRule] : []),
       ...(args.evicts === true ? [{ apiGroups: [""], resources: ["pods/eviction"], verbs: ["create"] }] : []),
       ...(args.upgrades === true || args.replays === true ? upgradeRules : []),
+      ...(args.upgradesCharts === true ? chartRules : []),
       ...(args.replays === true ? [replayRule] : []),
       ...(args.keepsLogs === true ? [{ apiGroups: [""], resources: ["pods/log"], verbs: ["get"] }] : []),
     ];
@@ -224,6 +228,13 @@ const upgradeRules: k8s.types.input.rbac.v1.PolicyRule[] = [
   { apiGroups: [""], resources: ["pods"], verbs: ["patch"] }, // A new pod waits until its scheduling gate is removed.
   { apiGroups: [""], resources: ["pods/log"], verbs: ["get"] }, // Logs signal a planned stop, and explain a crash.
 ];
+
+/** A chart can have Roles, which only a subject with `escalate` and `bind` can change freely. */
+const chartRules = Object.values(deployedKinds).map(({ apiVersion, resource }) => ({
+  apiGroups: [apiVersion.replace(/\/?v1$/, "")],
+  resources: [resource],
+  verbs: ["get", "create", "update", "delete", ...(resource === "roles" ? ["escalate", "bind"] : [])],
+}));
 
 const replayRule: k8s.types.input.rbac.v1.PolicyRule = {
   apiGroups: [""],

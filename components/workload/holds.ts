@@ -27,9 +27,11 @@ export const withHoldContainer =
   ({ props, opts }) => {
     const { template } = props.spec ?? {};
     const containers: readonly k8s.types.input.core.v1.Container[] = template?.spec?.containers ?? [];
-    if (!containers.some(({ name }) => name === podShell.container)) return undefined;
+    const shell = containers.find(({ name }) => name === podShell.container);
+    if (shell === undefined) return undefined;
     const hold = containerOf({
       name: holdName,
+      ...(shell.securityContext && { securityContext: shell.securityContext }),
       image: target.images("shell"),
       command: [...podShell.command, "-c", holdScript, holdsPath],
       env: [podNameVariable("POD_NAME")],

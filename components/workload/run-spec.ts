@@ -160,11 +160,6 @@ export const changesLinks = (experiment: Experiment): boolean =>
 export const faultsNeed = (experiment: Experiment, need: FaultNeed): boolean =>
   faultKindsOf(experiment).some((kind) => kindNeeds(kind, need));
 
-/** Returns true if a fault keeps members down, which requires an init container in their pods. */
-export const holdsMembers = (experiment: Experiment): boolean =>
-  faultKindsOf(experiment).some((kind) => faultTraits[kind].startsLate) ||
-  experiment.faults.some((fault) => replacesPods(fault) && "for" in fault && fault.for !== undefined);
-
 /** Returns true if a fault keeps a single container down, which requires the permission to patch pods. */
 export const holdsContainers = ({ faults }: Experiment): boolean =>
   faults.some(

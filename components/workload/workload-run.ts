@@ -1,5 +1,6 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
+import { chartUpgradesKey, runSecretName } from "../../schema/charts/upgrade-steps.ts";
 import { runToken } from "../../schema/derived-keys.ts";
 import type { Experiment } from "../../schema/experiment.ts";
 import type { ClusterTarget } from "../cluster-target.ts";
@@ -106,9 +107,11 @@ function workloadInputs(args: WorkloadRunArgs) {
     ...toCollector(args.watching.telemetry),
   ];
   const token = pulumi.secret(args.conductor.key.apply((key) => runToken(key, run)));
+  const upgrades = args.network.planChartUpgrades?.(experiment);
+  const stringData = { token, ...(upgrades && { [chartUpgradesKey]: pulumi.secret(upgrades) }) };
   return {
     spec: { metadata, immutable: true, data: { "spec.json": specDocument(args), ...args.checkers } },
-    token: { metadata: program.metadata(`run-${run}-token`), immutable: true, stringData: { token } },
+    token: { metadata: program.metadata(runSecretName(run)), immutable: true, stringData },
     policy: networkPolicyOf({ ...metadata, selector: program.selector, ingress: [], egress }),
     jobWith: (objects: RunObjects) => ({
       metadata,

@@ -1,7 +1,8 @@
 /** Finds the secret values that Orrery has handed to the members of a network. */
 
 import type { CoreV1Api, V1Secret } from "@kubernetes/client-node";
-import { secretCopyPrefix } from "../../components/names.ts";
+import { hasOrreryLabels } from "../../components/kubernetes/labels.ts";
+import { secretCopyPrefix, storedReleasePrefix } from "../../components/names.ts";
 import { setupSecrets } from "../../schema/network/setup.ts";
 import { unpackArchive } from "../../workloads/setup/archive.ts";
 import { hexPattern, keysIn, markedSecretsIn, singleLineOf } from "./key-patterns.ts";
@@ -26,9 +27,13 @@ export function createSecretReader(api: SecretsApi, namespace: string): () => Pr
     // The files of `setup` can be large, so they are searched only once.
     if (parts.length >= setupSecrets.length && !archive.equals(setup.archive))
       setup = { archive, values: secretsOfSetup(unpackArchive(parts)) };
+    // The hooks of a release can create Secrets too, and those have no label that identifies them.
+    const hasReleases = named((name) => name.startsWith(storedReleasePrefix)).length > 0;
+    const ofReleases = hasReleases ? items.filter(({ metadata }) => !hasOrreryLabels(metadata?.labels)) : [];
     const values = [
       ...items.flatMap(decoded).flatMap((value) => value.toString("latin1").match(hexPattern) ?? []),
       ...named((name) => name.startsWith(secretCopyPrefix)).flatMap(valuesOfUserSecret),
+      ...ofReleases.flatMap(decoded).flatMap(valuesOfUserSecret),
       ...setup.values,
     ];
     return [...new Set(values)].filter(({ length }) => length >= minSecretLength);

@@ -4,6 +4,7 @@ import { dirname, resolve } from "node:path";
 import type * as pulumi from "@pulumi/pulumi";
 import { findConfigFile } from "../../components/config-file.ts";
 import { loadConfig } from "../../components/system-package.ts";
+import type { Release } from "../../schema/charts/sections.ts";
 import { fileInputError, InputError } from "../../schema/errors.ts";
 import type { Experiment, WrittenExperiment } from "../../schema/experiment.ts";
 import { pendingValue } from "../../schema/files/pending-values.ts";
@@ -11,6 +12,12 @@ import type { Changes, ExperimentLoader, LoadedExperiment, ParseOptions } from "
 import { experimentLoader, objectLoader, writtenFormOf } from "../../schema/load.ts";
 import type { InputResolver } from "../../stacks/component/inputs.ts";
 import { overridesOf } from "../overrides.ts";
+
+/** An entry of `network.deploy`. */
+type ReleaseInputs = Partial<Omit<Release, "values" | "set">> & {
+  readonly values?: readonly pulumi.Input<string | object>[];
+  readonly set?: Readonly<Record<string, pulumi.Input<unknown>>>;
+};
 
 /** The arguments of a `Network`. Most of them override a field of the experiment. */
 export interface NetworkInputs {
@@ -26,6 +33,8 @@ export interface NetworkInputs {
   readonly image?: pulumi.Input<string | object | undefined>;
   /** Further variables of custom and Ceramic members. A secret value reaches custom members through a Kubernetes Secret. */
   readonly env?: Readonly<Record<string, pulumi.Input<string>>>;
+  /** The Helm charts, Kustomize folders or manifests of a custom network. The values of a chart can be outputs and secrets. */
+  readonly deploy?: readonly ReleaseInputs[];
   /** Any other fields, by their path, such as `network.volume.storage`. */
   readonly set?: Readonly<Record<string, pulumi.Input<unknown>>>;
   /** 32 bytes in hex, from which Orrery derives its keys. @default generated once, and kept as a secret in the state */
@@ -43,6 +52,7 @@ export const networkArguments = {
   replicas: true,
   image: true,
   env: true,
+  deploy: true,
   set: true,
   rootSecret: true,
   discardData: true,
@@ -74,6 +84,7 @@ export async function loaderOf(name: string, args: NetworkInputs, inputs: InputR
     name: args.name ?? name,
     "network.replicas": args.replicas,
     "network.image": args.image,
+    "network.deploy": args.deploy,
     ...Object.fromEntries(Object.entries(env).map(([variable, value]) => [`network.env.${variable}`, value])),
     ...args.set,
   });

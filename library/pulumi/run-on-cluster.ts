@@ -21,7 +21,7 @@ import { testedImagesOf } from "../../engine/run/tested/tested-images.ts";
 import { requireDeclaredContent } from "../../engine/run/tested/verify.ts";
 import { knownValue } from "../../pulumi-internals/outputs.ts";
 import { formatNameList, RunFailure } from "../../schema/errors.ts";
-import { networkSelector } from "../../schema/network/member-pods.ts";
+import { isOfNetwork, networkSelector } from "../../schema/network/member-pods.ts";
 import type { Tested } from "../../schema/results/environment.ts";
 import { apiErrorText, coreApi } from "../../targets/kube-client.ts";
 import type { ComponentRun } from "./on-cluster.ts";
@@ -100,13 +100,12 @@ async function originOfData({ network, tested }: VerifiedRun, place: RunPlace): 
 export async function removeMembers(inputs: ComponentRun): Promise<void> {
   const { config, namespace } = placeOf(await contextOf(inputs, ""));
   const apps = config.makeApiClient(AppsV1Api);
-  const selected = { namespace, labelSelector: networkSelector };
   const asMergePatch = setHeaderOptions("Content-Type", PatchStrategy.MergePatch);
   const stop = (name = "") => ({ namespace, name, body: { spec: { replicas: 0 } } });
   try {
-    const { items: sets } = await apps.listNamespacedStatefulSet(selected);
+    const sets = (await apps.listNamespacedStatefulSet({ namespace })).items.filter(isOfNetwork);
     for (const { metadata } of sets) await apps.patchNamespacedStatefulSet(stop(metadata?.name), asMergePatch);
-    for (const { metadata } of (await apps.listNamespacedDeployment(selected)).items)
+    for (const { metadata } of (await apps.listNamespacedDeployment({ namespace })).items.filter(isOfNetwork))
       await apps.patchNamespacedDeployment(stop(metadata?.name), asMergePatch);
     // A claim that a StatefulSet has created has only the labels of its selector.
     const ofSets = sets.flatMap(({ spec }) =>

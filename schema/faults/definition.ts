@@ -15,6 +15,7 @@ export type FaultNeed =
   | "own-file-system" // Each volume has a separate file system.
   | "volume-deletion" // The conductor may delete PersistentVolumeClaims.
   | "rollout" // The conductor may annotate the pod templates, so that the controller replaces every pod of a StatefulSet.
+  | "chart" // The network has a Helm release, whose objects the conductor may change.
   | "eviction"; // The conductor may evict pods.
 
 /** The properties of a fault kind that shared code reads instead of comparing names. */

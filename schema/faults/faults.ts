@@ -132,11 +132,15 @@ export const faultKindsOf = (experiment: {
 /** Returns true if a fault replaces the pods of its members. A single container restarts in the same pod. */
 export const replacesPods = (fault: { readonly kind: FaultKind; readonly container?: string | undefined }): boolean =>
   faultTraits[fault.kind].isReplaced === true && fault.container === undefined;
+/** Returns true if a fault keeps members down, which requires an init container in their pods. */
+export const holdsMembers = (experiment: Parameters<typeof faultKindsOf>[0]): boolean =>
+  faultKindsOf(experiment).some((kind) => faultTraits[kind].startsLate) ||
+  experiment.faults.some((fault) => replacesPods(fault) && "for" in fault && fault.for !== undefined);
 /** The member fault kinds that accept `container`. */
 const containerFaultKinds = memberFaultKinds.filter((kind) => faultTraits[kind].hitsWholePod === undefined);
 /** The member fault kinds that every system supports. */
 export const commonFaultKinds = memberFaultKinds.filter(
-  (one) => !kindNeeds(one, "volumes") && !kindNeeds(one, "neighbors"),
+  (one) => !kindNeeds(one, "volumes") && !kindNeeds(one, "neighbors") && !kindNeeds(one, "chart"),
 );
 /** The kinds that keep a member down from the start. Preparing for them also prepares for downtimes. */
 export const lateStartKinds = memberFaultKinds.filter((kind) => faultTraits[kind].startsLate);
@@ -162,7 +166,9 @@ const container = z
   });
 
 type Target = ReturnType<typeof targetSchema>;
-type TargetOf<Kind extends MemberFaultKind> = Kind extends "rolling-restart" ? z.ZodPrefault<Target> : Target;
+type TargetOf<Kind extends MemberFaultKind> = Kind extends "rolling-restart" | "chart-upgrade"
+  ? z.ZodPrefault<Target>
+  : Target;
 
 function memberFault<Kind extends MemberFaultKind>(kind: Kind, required: Target) {
   const fields: Members[Kind]["fields"] = memberFaults[kind].fields;

@@ -1,5 +1,7 @@
 import { z } from "zod";
 import { collectFindings, orLess, orMore } from "../advice/fixes.ts";
+import { releaseChangeSchema } from "../charts/sections.ts";
+import { upgradeLabel } from "../charts/upgrades.ts";
 import { cpuSchema, durationSchema, shareSchema, signedDurationSchema, sizeSchema } from "../units.ts";
 import { crashAgainProblems, crashPointFields, storedCrashPoints } from "./crash-points.ts";
 import { faultDuration, type MemberFaultDefinition } from "./definition.ts";
@@ -311,6 +313,19 @@ const evict = define({
   needs: ["eviction", "pod-exec"],
 });
 
+const chartUpgrade = define({
+  description: "Upgrade Helm releases, with their hooks and their own rollout. An `upgrade` action runs as this fault.",
+  fields: { to: releaseChangeSchema.optional() },
+  stored: { upgradeName: z.string() },
+  plan: ({ to }) => ({ upgradeName: upgradeLabel(to) }), // The values may be secret.
+  ...plannedTraits,
+  targetsAllByDefault: true,
+  done: "upgraded in turn",
+  label: ({ upgradeName }) => upgradeName,
+  isGradual: true,
+  needs: ["chart", "rollout", "pod-exec"],
+});
+
 /** All fault kinds that target members. README.md describes how to add one. */
 export const memberFaults = {
   kill,
@@ -327,6 +342,7 @@ export const memberFaults = {
   "rolling-restart": rollingRestart,
   stop,
   evict,
+  "chart-upgrade": chartUpgrade,
 };
 
 type Definitions = typeof memberFaults;

@@ -28,7 +28,17 @@ export const gradualEvidence = {
   revisions: z.array(z.string()).optional(),
   /**
    * Present while the operation can take no step. `unreadyPod` is the pod that it waits for. Without that field, the
-   * API server has refused an eviction although every pod was ready, and the conductor has given up.
+   * conductor has given up: a step of a chart upgrade has failed, or an eviction was refused although every pod was ready.
    */
   blocked: z.strictObject({ sinceMs: z.number(), unreadyPod: z.string().optional() }).optional(),
+  /** The progress of a chart upgrade. */
+  chart: z
+    .strictObject({
+      steps: z.int(),
+      doneSteps: z.int(),
+      failure: z.string().optional(),
+      /** The keys of Secrets that an upgrade with unchanged values has changed, as `<Secret>/<key>`. Absent for other upgrades. */
+      regenerated: z.array(z.string()).optional(),
+    })
+    .optional(),
 };

@@ -25,8 +25,8 @@ const writtenPaths = new Map<string, string>();
 export const writtenPathOf = (path: string): string => writtenPaths.get(path) ?? resolve(path);
 
 /**
- * Inlines the files that a document includes (`connector: !file redis.ts`), and makes the paths of image sources
- * and of initial data absolute. Paths are relative to the document's file.
+ * Inlines the files that a document includes (`connector: !file redis.ts`), and makes the paths of image sources,
+ * releases and initial data absolute. Paths are relative to the document's file.
  *
  * @param locate Returns the location of an offset, for error messages
  * @param baseSystem The system of the file that the document extends
@@ -42,8 +42,8 @@ export function includeFiles(
 ): boolean {
   let isChanged = false;
   visit(document, {
-    Pair: (_, pair) => {
-      for (const path of localPathsIn(pair, baseSystem)) {
+    Pair: (_, pair, parents) => {
+      for (const path of localPathsIn(pair, keysOf(parents), baseSystem)) {
         if (!isScalar(path) || typeof path.value !== "string" || path.value === "" || isAbsolute(path.value)) continue;
         writtenPaths.set(resolve(dirname(file), path.value), normalize(path.value).replace(/\/$/, ""));
         path.value = resolve(dirname(file), path.value);
@@ -71,9 +71,19 @@ export function includeFiles(
   return isChanged;
 }
 
-/** Returns the nodes in a field that name local files. */
-function localPathsIn({ key, value }: Pair, baseSystem: unknown): unknown[] {
-  if (!isScalar(key) || !isMap(value)) return [];
+const keysOf = (parents: readonly unknown[]): string =>
+  parents.flatMap((parent) => (isPair(parent) && isScalar(parent.key) ? String(parent.key.value) : [])).join(".");
+
+/** The values of a chart have the chart's own meaning, even under a key such as `image`. */
+const chartValues = /^(network\.deploy|actions\.upgrade|faults\.to)\.(set|values)\b/;
+
+/**
+ * Returns the nodes in a field that name local files.
+ *
+ * @param section The keys that lead to the field, without the positions in lists
+ */
+function localPathsIn({ key, value }: Pair, section: string, baseSystem: unknown): unknown[] {
+  if (!isScalar(key) || !isMap(value) || chartValues.test(section)) return [];
   if (key.value === "network") {
     // The system of a package may give these fields another meaning.
     const system = value.get("system") ?? baseSystem;
@@ -84,14 +94,29 @@ function localPathsIn({ key, value }: Pair, baseSystem: unknown): unknown[] {
       value.get("from", true),
       ...sections.map((section) => section.getIn(["volume", "from"], true)),
       value.getIn(["connector", "module"], true),
-      ...(isSeq(files) ? files.items : []),
+      ...itemsOf(files),
+      ...itemsOf(value.get("deploy", true)).flatMap(releasePathsIn),
+      ...valuesOf(value.get("images", true)).flatMap(imagePathsIn),
     ];
   }
-  if (key.value !== "image") return [];
-  const goFolders = isGoFolder(String(value.get("go"))) ? [value.get("go", true)] : [];
-  return [value.get("build", true), ...goFolders, ...valuesOf(value.get("files", true))];
+  if (["actions.upgrade", "faults.to"].includes(`${section}.${key.value}`)) return releasePathsIn(value);
+  return key.value === "image" ? imagePathsIn(value) : [];
 }
 
+function imagePathsIn(image: unknown): unknown[] {
+  if (!isMap(image)) return [];
+  const goFolders = isGoFolder(String(image.get("go"))) ? [image.get("go", true)] : [];
+  return [image.get("build", true), ...goFolders, ...valuesOf(image.get("files", true))];
+}
+
+function releasePathsIn(release: unknown): unknown[] {
+  if (!isMap(release)) return [];
+  const isRemote = release.has("repo") || String(release.get("helm")).startsWith("oci://");
+  const fields = [...(isRemote ? [] : ["helm"]), "kustomize", "manifests"];
+  return [...fields.map((field) => release.get(field, true)), ...itemsOf(release.get("values", true))];
+}
+
+const itemsOf = (node: unknown): unknown[] => (isSeq(node) ? node.items : []);
 const valuesOf = (node: unknown): unknown[] => (isMap(node) ? node.items.map(({ value }) => value) : []);
 
 const useImageHint =

@@ -8,7 +8,7 @@ export type ImageField = z.output<typeof image>;
 
 /** A custom network has free-form fields, such as the body of a request, in which `image` means something else. */
 const customPlace =
-  /^(actions\.\d+\.upgrade|network(\.groups\.[^.]+)?(\.(containers\.[^.]+|init\.\d+|setup(\.steps\.\d+)?|afterStart|connector))?)$/;
+  /^(actions\.\d+\.upgrade|network(\.groups\.[^.]+)?(\.(containers\.[^.]+|init\.\d+|setup(\.steps\.\d+)?|afterStart|connector|images\..+))?)$/;
 
 /**
  * Returns a copy of an experiment in which each `image` field is mapped.

@@ -5,6 +5,24 @@ export const networkComponent = "network";
 /** The label selector for a network's pods and their volume claims. */
 export const networkSelector = `app.kubernetes.io/component=${networkComponent}`;
 
+/** The objects of releases keep their own labels. This one has the experiment's name, and marks them and the pods of their StatefulSets. */
+export const releaseNetworkLabel = "orrery.dev/network";
+/** The label of all pods of releases, including those of hooks. */
+export const releasePodLabel = "orrery.dev/from-release";
+/** The label of the pods of a StatefulSet whose policy is OrderedReady. */
+export const orderedLabel = "orrery.dev/ordered";
+/** The label with the group of a custom network's pod. */
+export const groupLabel = "orrery.dev/group";
+
+/** Returns true for the pods, StatefulSets and Deployments of a network. */
+export const isOfNetwork = ({
+  metadata,
+}: {
+  readonly metadata?: { readonly labels?: Record<string, string> };
+}): boolean =>
+  metadata?.labels?.["app.kubernetes.io/component"] === networkComponent ||
+  releaseNetworkLabel in Object(metadata?.labels);
+
 /** The largest number of members of a custom, dht or mesh network. */
 export const maxMemberPods = 1_000;
 
@@ -36,6 +54,8 @@ export const podRecordSchema = z.strictObject({
   node: z.string().nullable(),
   /** The pod's controller revision, which changes with its image, CPU settings or environment. */
   revision: z.string().nullable(),
+  /** True if Kubernetes creates the later pods of its StatefulSet only while this one is ready. */
+  isOrdered: z.literal(true).optional(),
   containers: z.array(
     z.strictObject({
       name: z.string(),

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { collectFindings, type ValidationFinding, valueRange } from "../advice/fixes.ts";
 import type { Experiment } from "../experiment.ts";
-import type { WrittenTarget } from "../faults/faults.ts";
+import { kindNeeds, type WrittenTarget } from "../faults/faults.ts";
 import { missingOrdinalProblems } from "../links/problems.ts";
 import { type EndpointGroup, type GroupSelector, isGroupSelector, type PodGroup } from "../network/groups.ts";
 import { systemOf } from "../systems/index.ts";
@@ -25,6 +25,7 @@ export function endpointGroups(experiment: Experiment): EndpointGroup[] {
 const usesGroups = (experiment: Experiment, groups: readonly PodGroup[]): boolean =>
   groups.some(({ followsChain, receivesLoad, relays }) => followsChain || receivesLoad || relays) ||
   experiment.actions.some(({ upgrade }) => upgrade?.group !== undefined) ||
+  experiment.faults.some(({ kind }) => kindNeeds(kind, "chart")) ||
   groupSelectorsOf(experiment).length > 0;
 
 /** Returns the number of pods in the groups that are endpoints. */

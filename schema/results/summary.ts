@@ -173,6 +173,8 @@ export const summarySchema = z.strictObject({
   shown_slowdown: shownSlowdownSchema.optional(),
   /** The programs that ran in place of those of the real system. Absent if there were none, and in older summaries. */
   substitutes: z.array(substituteSchema).optional(),
+  /** The differences between the releases of `network.deploy` and what was deployed. Absent for other networks. */
+  release_changes: z.array(z.string()).optional(),
   /** What got worse without failing the run, as clauses that complete "pass, but". Absent if nothing did. */
   caveats: z.array(z.string()).optional(),
   /** The final height at which the run found a chain whose volumes were filled, and the field that named the data. */

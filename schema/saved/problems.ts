@@ -152,6 +152,8 @@ export function whyNotSavable(network: Experiment["network"]): string | undefine
   const volumes = layoutOf(network)?.volumes;
   if (volumes === undefined)
     return `only kv and custom networks can be saved, and this is a ${network.system} network.`;
+  if (network.system === "custom" && network.deploy !== undefined)
+    return "a network from `deploy` cannot be saved, because Orrery does not know which objects hold its keys.";
   if (!volumes.some(({ section }) => section === "network")) return "the members have no volume to save.";
   const pods = volumes.reduce((sum, set) => sum + set.pods, 0);
   return pods > maxSavedPods ? `the network has ${pods} volumes, and at most ${maxSavedPods} can be saved.` : undefined;

@@ -89,9 +89,9 @@ export async function loadScenarios(
   return all;
 }
 
-/** Returns the optional scenarios that an experiment does not add to its card. */
-export const disabledScenarios = ({ card }: Pick<Experiment, "card">) =>
-  optionalScenarios.filter((name) => !card?.add.includes(name));
+/** Returns the optional scenarios that an experiment does not add to its card. A network from releases has them all. */
+export const disabledScenarios = ({ card, network }: Pick<Experiment, "card" | "network">) =>
+  network.system === "custom" && network.deploy ? [] : optionalScenarios.filter((name) => !card?.add.includes(name));
 
 function requireKnown(names: readonly string[], known: readonly string[], place: Pick<Problem, "at" | "path">): void {
   const unknown = names.find((name) => !known.includes(name));

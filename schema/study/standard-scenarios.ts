@@ -2,6 +2,7 @@
 
 import type { Experiment } from "../experiment.ts";
 import { supportsFault } from "../experiment-problems.ts";
+import { kindNeeds } from "../faults/faults.ts";
 import { heaviestFirst, splitTwinSides } from "../network/validators.ts";
 import { layoutOf } from "../saved/layout.ts";
 import { systemOf } from "../systems/index.ts";
@@ -179,11 +180,22 @@ function outageScenarios(network: Network): StandardScenario[] {
   ];
 }
 
-/** The rollout comes last, because its load is planned from the time that one member needs to stop and start. */
+/** The rollouts come last, because their load is planned from the time that one member needs to stop and start. */
 function plannedScenarios(network: Network): StandardScenario[] {
   const { weights } = memberQuorumOf(network);
   const { name, target, leavesQuorum } = singleMemberOf(network);
   const forgets = weights.length === 1 ? whyDataIsLost(network) : undefined;
+  const inTurn = {
+    leavesQuorum: [...weights.keys()].every((ordinal) => hasQuorumWithout(network, [ordinal])),
+    turns: weights.length,
+    whyFatal: forgets,
+  };
+  const upgrade: StandardScenario = {
+    name: "upgrade-same",
+    description: "the charts are upgraded with unchanged values, and the members restart one at a time",
+    fault: { kind: "chart-upgrade", target: { share: 1 } },
+    ...inTurn,
+  };
   return [
     {
       name: "evict",
@@ -203,10 +215,9 @@ function plannedScenarios(network: Network): StandardScenario[] {
       name: "rolling-restart",
       description: "Kubernetes restarts the members one at a time",
       fault: { kind: "rolling-restart", target: { share: 1 } },
-      leavesQuorum: [...weights.keys()].every((ordinal) => hasQuorumWithout(network, [ordinal])),
-      turns: weights.length,
-      whyFatal: forgets,
+      ...inTurn,
     },
+    ...(systemOf(network).faults.some((kind) => kindNeeds(kind, "chart")) ? [upgrade] : []),
   ];
 }
 

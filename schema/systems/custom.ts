@@ -1,6 +1,8 @@
 import { z } from "zod";
 import { createUpgradeSchema } from "../actions/upgrades.ts";
 import { collectFindings, type ValidationFinding } from "../advice/fixes.ts";
+import { manualRolloutProblems } from "../charts/problems.ts";
+import { chartFields, hasHelmRelease, releaseChangeFields } from "../charts/sections.ts";
 import { commonFaultKinds, volumeFaultKinds } from "../faults/faults.ts";
 import { networkLinks } from "../links/profiles.ts";
 import { maxMemberPods } from "../network/member-pods.ts";
@@ -61,7 +63,8 @@ export const createNetworkSchema = () =>
     .strictObject({
       system: z.literal("custom"),
       ...podFields,
-      image,
+      image: image.optional().pipe(image), // With `deploy`, it is taken from the releases before validation.
+      ...chartFields,
       pullSecret: secretPath.optional().meta({
         description: "Secret with registry credentials, as <namespace>/<name>, for all pods that run your images.",
         examples: ["default/registry"],
@@ -135,6 +138,8 @@ type Section = z.output<ReturnType<typeof createNetworkSchema>>;
 /** Returns the number of members, including twins. */
 export const podCount = ({ replicas, twins }: Section): number => replicas + (twins?.of.length ?? 0);
 
+const faultKinds = [...commonFaultKinds, ...volumeFaultKinds];
+
 /**
  * The system for any containerized program. The experiment file itself defines the network, its operations and its
  * roles.
@@ -173,6 +178,7 @@ export const custom = defineSystem({
           lost_entries: names(({ transaction }) => transaction),
         }),
       },
+      ...(hasHelmRelease(section) && { faults: [...faultKinds, "chart-upgrade"] }),
       ...(chain !== undefined && { hasBlocks: true }),
       ...(replay && { replaysHistory: true }),
       ...((hasRequest || preset !== undefined) && {
@@ -207,23 +213,13 @@ export const custom = defineSystem({
       description: "Environment variables that extend or override those of the section.",
       examples: [{ LOG_LEVEL: "debug" }],
     }),
+    ...releaseChangeFields,
   }),
-  faults: [...commonFaultKinds, ...volumeFaultKinds],
-  faultProblems: ({ volume }, faults) =>
-    volume !== undefined
-      ? []
-      : faults.flatMap(({ kind, sparesMembers }, index) =>
-          sparesMembers || !volumeFaultKinds.some((one) => one === kind)
-            ? []
-            : [
-                {
-                  path: `faults[${index}]`,
-                  rule: "the members have no volume.",
-                  fix:
-                    kind === "wipe" ? { [`faults[${index}].kind`]: "kill" } : { "network.volume": { path: "/data" } },
-                },
-              ],
-        ),
+  faults: faultKinds,
+  faultProblems: (section, faults) => [
+    ...(section.volume === undefined ? missingVolumeProblems(section, faults) : []),
+    ...manualRolloutProblems(section, faults),
+  ],
   network: createNetworkSchema(),
   parameters: z
     .strictObject({
@@ -282,7 +278,8 @@ export const custom = defineSystem({
     return [...neededSecretsIn(section), ...(preset?.secrets?.(settings) ?? [])];
   },
   images: (section) => {
-    const ofPods = [...containerImagesIn(section), ...setupImagesIn(section)];
+    const ofReleases = Object.values(section.images ?? {}).map((substitute) => substitute.image);
+    const ofPods = [...containerImagesIn(section), ...setupImagesIn(section), ...ofReleases];
     const program = connectorProgramOf(section);
     const names = [
       ...ofPods.map((one) => (typeof one === "object" ? builtImageName(one) : undefined)),
@@ -306,6 +303,19 @@ export const custom = defineSystem({
   loadProblems: ({ chain }, load) => accountProblems(chain, load),
   warnings: (section) => [...containerWarnings(section), ...roundingWarnings(section)],
 });
+
+const missingVolumeProblems = (
+  { deploy }: Section,
+  faults: readonly { readonly kind: string; readonly sparesMembers?: boolean }[],
+): ValidationFinding[] =>
+  faults.flatMap(({ kind, sparesMembers }, index) => {
+    if (sparesMembers || !volumeFaultKinds.some((one) => one === kind)) return [];
+    const addition = deploy
+      ? "Enable a volume claim template in the release."
+      : { "network.volume": { path: "/data" } };
+    const fix = kind === "wipe" ? { [`faults[${index}].kind`]: "kill" } : addition;
+    return { path: `faults[${index}]`, rule: "the members have no volume.", fix };
+  });
 
 /** The CEL library's own `bytes.json()` uses `JSON.parse`, and cannot be replaced. */
 const roundingWarnings = (section: Section): ValidationFinding[] =>

@@ -288,7 +288,8 @@ export type Described = Pick<
   | "hasBlocks"
   | "servesState"
   | "judged"
->;
+> &
+  Partial<Pick<SystemDefinition<string, z.ZodType<AnySection<string>>, z.ZodType>, "faults">>;
 
 const noParameters = z.strictObject({}).prefault({});
 

@@ -97,6 +97,7 @@ export async function declareNetwork(parent: pulumi.Resource, component: string,
     rootSecret,
     prefix: origin.prefix,
     secretData: (path) => (path === inputSecretPath ? inputs.secretData : awaitsSecrets ? unknownOutput() : undefined),
+    secretInputs: inputs.variables,
     transformations: [
       ...ofConfigMaps,
       ...guardsData,

@@ -3,14 +3,14 @@
 import * as pulumi from "@pulumi/pulumi";
 import { inspectOutput, unknownOutput } from "../../pulumi-internals/outputs.ts";
 import { InputError } from "../../schema/errors.ts";
-import { mapLeaves, pendingValue } from "../../schema/files/pending-values.ts";
+import { mapLeaves, pendingValue, secretInputPrefix } from "../../schema/files/pending-values.ts";
 
 /** The Secret that an experiment names in place of the program's secret variables. Only its copy is ever created. */
 export const inputSecretPath = "pulumi/secret-inputs";
 
 export class InputResolver {
   readonly dependencies = new Set<pulumi.Resource>();
-  /** The values of secret variables, by their key in {@link inputSecretPath}. */
+  /** The values of secret variables and chart values, by their key in {@link inputSecretPath}. */
   readonly variables: Record<string, string> = {};
   readonly secretImages: string[] = [];
   hasOutputs = false;
@@ -40,8 +40,12 @@ export class InputResolver {
   }
 
   #hide(value: string, path: string): unknown {
+    const key = path.replaceAll(/[^\w.-]+/g, "-");
+    if (/^network\.deploy\W\d+\W+(set|values)\b/.test(path)) {
+      this.variables[key] = value;
+      return `${secretInputPrefix}${key}`;
+    }
     if (/^network\b.*\.env\.[^.]+$/.test(path)) {
-      const key = path.replaceAll(/[^\w.-]+/g, "-");
       this.variables[key] = value;
       return { secret: inputSecretPath, key };
     }
@@ -50,7 +54,9 @@ export class InputResolver {
       return value;
     }
     const fix = "Pass the secret as a variable in `env`. If it need not stay secret, use pulumi.unsecret().";
-    throw new InputError([{ path, rule: "only a variable or an image of the network can be a secret.", fix }]);
+    throw new InputError([
+      { path, rule: "only a variable, an image or a chart value of the network can be a secret.", fix },
+    ]);
   }
 
   /** Makes the values in a resource's inputs unknown or secret again. */

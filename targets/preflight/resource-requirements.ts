@@ -1,4 +1,5 @@
 import { quantityToScalar } from "@kubernetes/client-node/dist/util.js";
+import { networkComponent, releasePodLabel } from "../../schema/network/member-pods.ts";
 
 /** The parts of a rendered Pulumi resource that the preflight checks read. */
 export interface GraphObject {
@@ -76,7 +77,8 @@ export function resourceRequirementsOf(graph: readonly GraphObject[]): ResourceR
       if (image !== undefined) images.add(image);
     }
     const { name = "" } = (inputs.metadata ?? {}) as { readonly name?: string };
-    const component = spec.template?.metadata?.labels?.["app.kubernetes.io/component"];
+    const { labels = {} } = spec.template?.metadata ?? {};
+    const component = releasePodLabel in labels ? networkComponent : labels["app.kubernetes.io/component"];
     const connector = requestsOf({ containers: longRunningIn(template).filter((one) => one.name === "connector") });
     for (let copy = podCountOf(kind, spec); copy > 0; copy -= 1) {
       pods.push({ workload: `${kind} ${name}`.trim(), ...requestsOf(template), component, connector });

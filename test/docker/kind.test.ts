@@ -6,6 +6,7 @@ import { memberFaultKinds } from "../../schema/faults/faults.ts";
 import { linkFaultKinds } from "../../schema/faults/link-faults.ts";
 import { parseExperiment } from "../../schema/load.ts";
 import { zoneLabel } from "../../schema/placement/zones.ts";
+import { expectGatedChart } from "../support/example-chart.ts";
 import { expectNewRunForNewCandidate, expectNoReleaseOfSkippedSteps, openGatedStore } from "../support/gated-store.ts";
 import { expectExecAndOpen } from "../support/member-access.ts";
 import { linkedProject, openPulumiStack } from "../support/pulumi-project.ts";
@@ -131,6 +132,11 @@ describeWithDocker("kind", () => {
     await expectGate(store);
   });
 
+  test("the example chart gates a release through `pulumi up`", async () => {
+    const { env, engine } = fixture;
+    await expectGatedChart("kind", env, { enter: engine.enter, options: { cluster, nodes: "3" } });
+  });
+
   test("evm-stack.yaml passes with plain `pulumi up`, and the URL in its outputs leads to the web app", async () => {
     const project = await linkedProject();
     await writeFile(join(project, "chain.yaml"), `extends: ${evmStack}\n`);
@@ -177,9 +183,9 @@ describeWithDocker("kind", () => {
     expectVerdict(outcome, "pass");
     const rewired = await measure(() => run(mesh));
     expectVerdict(rewired, "pass");
-    // Power failures cannot be simulated on kind, because its volumes are plain folders.
+    // Power failures cannot be simulated on kind, because its volumes are plain folders. Charts have their own test.
     const kinds = new Set([...outcome.summary.faults, ...rewired.summary.faults].map(({ kind }) => kind));
-    expect(new Set([...kinds, "power"])).toEqual(new Set([...memberFaultKinds, ...linkFaultKinds]));
+    expect(new Set([...kinds, "power", "chart-upgrade"])).toEqual(new Set([...memberFaultKinds, ...linkFaultKinds]));
 
     expect(members.map(({ zone }) => zone)).toEqual(members.map(({ node }) => zones[node]));
     const { choice, links = [] } = outcome.summary.faults.find(({ kind }) => kind === "partition") ?? {};

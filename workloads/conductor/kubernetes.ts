@@ -403,6 +403,11 @@ export class Kubernetes {
     await this.#server.probe(`/api/v1/namespaces/${namespace}/configmaps/orrery-outage-probe`, signal);
   }
 
+  /** Sends a request for an object of any kind. */
+  async request(method: "GET" | "POST" | "PUT" | "DELETE", path: string, body?: object): Promise<ApiResponse> {
+    return await this.#call(method, path, body);
+  }
+
   async close(): Promise<void> {
     await this.#server.close();
   }

@@ -1,5 +1,5 @@
 /** Derives the record of a pod from the states that the API server reports. */
-import { isReadyPod, type PodRecord } from "../../schema/network/member-pods.ts";
+import { isReadyPod, orderedLabel, type PodRecord } from "../../schema/network/member-pods.ts";
 import {
   isMemberContainer,
   isReady,
@@ -18,6 +18,7 @@ export function newRecord(pod: PodObject, isFirst: boolean, nowMs: number): PodR
     uid: pod.metadata.uid,
     node: null,
     revision: revisionOf(pod),
+    ...(orderedLabel in Object(pod.metadata.labels) && { isOrdered: true as const }),
     containers: longRunningContainers(pod.spec)
       .filter(isMemberContainer)
       .map(({ name, image = "", livenessProbe, startupProbe }) => {

@@ -6,6 +6,15 @@ import { limits } from "./limits.ts";
 
 export type RecoverySettings = NonNullable<RunSpec["recovery"]>;
 
+/**
+ * Returns the time after which a pod that keeps others waiting counts as stuck. The run waits for the deadline of
+ * `readiness`, unless the pod has already missed the earlier deadline of its operations.
+ */
+export function blockingLimitMs(recovery: RecoverySettings | undefined): number {
+  if (recovery === undefined) return limits.settleMs;
+  return recovery.waived.includes("readiness") ? recovery.unreadyMs : Math.min(recovery.outageMs, recovery.unreadyMs);
+}
+
 export function recoverySettingsOf(experiment: Experiment, system: AnySystem) {
   const { recover, usualGap, network, workload, objectives, faults, actions, waive = [] } = experiment;
   const settleMs = system.hasBlocks ? (system.finality?.(network).settle ?? limits.settleMs) : 0;

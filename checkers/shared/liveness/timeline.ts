@@ -40,13 +40,12 @@ export function faultTimesOf(evidence: readonly FaultEvidence[], pods: readonly 
     members: fault.members.map((member) => ((member.readyAtMs ?? 0) > nowMs ? { ...member, readyAtMs: null } : member)),
   }));
   const upgraded = faults.flatMap(({ image, members }) => (image === undefined ? [] : members));
-  const createdAtMs = new Map(pods.map(({ uid, seenAtMs }) => [uid, seenAtMs]));
   const endsMs = faults.flatMap((fault) => {
     const fromMs = startOfFault(fault);
     if (fromMs === null) return [];
     if (faultTraits[fault.kind]?.isGradual) return endOfFault(fault) ?? blockedAtMs(fault, pods);
     const isAction = !hasAffectedLinks(fault) && memberFaultKinds.every((kind) => kind !== fault.kind);
-    return endOfFault(fault) ?? (isAction ? lastStepAtMs(fault, fromMs) : releasedAtMs(fault, createdAtMs));
+    return endOfFault(fault) ?? (isAction ? lastStepAtMs(fault, fromMs) : releasedAtMs(fault, pods));
   });
   return {
     faultsFromMs: Math.min(...faults.flatMap((fault) => startOfFault(fault) ?? [])),
@@ -106,11 +105,24 @@ export const lastPlannedStepMs = (faults: readonly FaultEvidence[], nowMs: numbe
 const lastStepAtMs = ({ members }: FaultEvidence, fromMs: number): number =>
   Math.max(fromMs, ...members.flatMap(({ goneAtMs, readyAtMs }) => readyAtMs ?? goneAtMs ?? []));
 
+/** With the policy OrderedReady, Kubernetes creates a pod only when all earlier pods of its StatefulSet are ready. */
+export function unreadyPredecessorOf(pod: string, pods: readonly PodRecord[]): PodRecord | undefined {
+  const [, set, ordinal] = /^(.+)-(\d+)$/.exec(pod) ?? [];
+  const unready = pods.filter((record) => record.isOrdered && record.goneAtMs === null && !isReadyPod(record));
+  return unready.find((record) => {
+    const [, otherSet, other] = /^(.+)-(\d+)$/.exec(record.pod) ?? [];
+    return otherSet === set && Number(other) < Number(ordinal);
+  });
+}
+
 /** Returns the time at which a fault stopped affecting its members, even if some of them never became ready again. */
-function releasedAtMs(fault: FaultEvidence, createdAtMs: ReadonlyMap<string, number>): number {
+function releasedAtMs(fault: FaultEvidence, pods: readonly PodRecord[]): number {
+  const createdAtMs = new Map(pods.map(({ uid, seenAtMs }) => [uid, seenAtMs]));
   const { kind, applied, actedAtMs, forMs = 0, members } = fault;
-  const ends = members.map(({ readyAtMs, goneAtMs, replacementUid, restartedAtMs, down, paused }) => {
+  const ends = members.map(({ pod, readyAtMs, goneAtMs, replacementUid, restartedAtMs, down, paused }) => {
     if (readyAtMs !== null) return readyAtMs;
+    if (faultTraits[kind].isReplaced && replacementUid === null && unreadyPredecessorOf(pod, pods))
+      return (goneAtMs ?? never) + forMs;
     if (restartedAtMs !== undefined) return restartedAtMs ?? never;
     if (down !== undefined && down.untilMs === null) return never;
     if (faultTraits[kind].isReplaced || down !== undefined)

@@ -4,6 +4,7 @@ import type { V1Pod } from "@kubernetes/client-node";
 import { dataChangesOf, dataLossProblems } from "../../../components/kubernetes/stored-data.ts";
 import { dataRecordName, incompatibleVersionsKey, versionText } from "../../../schema/actions/upgrades.ts";
 import { InputError } from "../../../schema/errors.ts";
+import { releaseNetworkLabel } from "../../../schema/network/member-pods.ts";
 import { isMarkedStale, usesFile } from "../../../stacks/component/stale-pods.ts";
 import { coreApi, ifFound } from "../../../targets/kube-client.ts";
 import type { Session } from "../../session.ts";
@@ -52,6 +53,9 @@ export async function restartStalePods(place: RunPlace, session: Session): Promi
 
 const isStatefulSet = ({ type }: AppliedResource): boolean => type.endsWith(":StatefulSet");
 
+const isOfRelease = ({ inputs }: AppliedResource): boolean =>
+  releaseNetworkLabel in Object(Object(inputs.metadata).labels);
+
 interface ExperimentSession extends Session {
   readonly loaded: { readonly experiment: { readonly network: object } };
 }
@@ -76,6 +80,11 @@ export async function undoUpgrades(
   session.reporter.info("an earlier run upgraded the members; restoring the experiment's version");
   const change = async (set: AppliedResource) =>
     await applyAsPulumi(config, set, expectedObject(set, await readLiveObject(config, set)));
+  // The upgrade of a chart can have changed or deleted any of its objects.
+  for (const resource of resources.filter((one) => isOfRelease(one) && !/:(StatefulSet|Job)$/.test(one.type))) {
+    const live = await readLiveObject(config, resource);
+    if (live === undefined || isUpgraded(live)) await change(resource);
+  }
   await rollOut(place, { sets, change, isStale: () => false }, session);
   await waitForRollouts(place, session);
 }

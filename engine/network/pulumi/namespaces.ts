@@ -2,7 +2,7 @@ import { AppsV1Api, PatchStrategy, setHeaderOptions } from "@kubernetes/client-n
 import type { TargetConnection } from "../../../components/cluster-target.ts";
 import { labelSelectorOf } from "../../../components/kubernetes/labels.ts";
 import { RunFailure } from "../../../schema/errors.ts";
-import { networkSelector, upgradedLabels } from "../../../schema/network/member-pods.ts";
+import { isOfNetwork, upgradedLabels } from "../../../schema/network/member-pods.ts";
 import { coreApi, kubeConfigOf, withClusterErrors } from "../../../targets/kube-client.ts";
 import type { ClusterAccess } from "../../../targets/stack-location.ts";
 import { createStuckPodFinder, watchDeletion } from "./deletion-watch.ts";
@@ -35,10 +35,8 @@ export async function markAsKept(cluster: TargetConnection, name: string): Promi
 export async function hasReadyMembers(cluster: TargetConnection, namespace: string): Promise<boolean> {
   const config = kubeConfigOf(cluster);
   const api = config.makeApiClient(AppsV1Api);
-  const { items } = await withClusterErrors(config, () =>
-    api.listNamespacedStatefulSet({ namespace, labelSelector: networkSelector }),
-  );
-  return items.some(({ status }) => (status?.readyReplicas ?? 0) > 0);
+  const { items } = await withClusterErrors(config, () => api.listNamespacedStatefulSet({ namespace }));
+  return items.filter(isOfNetwork).some(({ status }) => (status?.readyReplicas ?? 0) > 0);
 }
 
 /** Returns true if a run has changed any members in the namespace to a version other than the deployed one. */

@@ -6,6 +6,7 @@ import { packageOf } from "../../../components/system-package.ts";
 import { messageOf } from "../../../schema/errors.ts";
 import type { Experiment } from "../../../schema/experiment.ts";
 import { importModule } from "../../../schema/files/experiment-sources.ts";
+import { groupLabel, releaseNetworkLabel } from "../../../schema/network/member-pods.ts";
 import { clientParameters } from "../../../schema/placement/endpoint-groups.ts";
 import { memberGroup } from "../../../schema/systems/custom-containers.ts";
 import type { Check } from "../../../toolchain/doctor.ts";
@@ -31,10 +32,12 @@ export async function checkRequests(config: KubeConfig, experiment: Experiment):
     packaged === undefined ? await loadConnector(network.system) : await importModule(fileURLToPath(packaged));
   if (trials === undefined) return [];
   const namespace = namespaceOf(name);
-  const ready = await readyPodsOf(config, namespace, { [nameLabel]: network.system });
+  const hasReleases = network.system === "custom" && network.deploy !== undefined;
+  const labels = hasReleases ? { [releaseNetworkLabel]: name } : { [nameLabel]: network.system };
+  const ready = await readyPodsOf(config, namespace, labels);
   const podsOf = (group = memberGroup) =>
     ready.flatMap(({ metadata }) =>
-      (metadata?.labels?.["orrery.dev/group"] ?? memberGroup) === group ? [metadata?.name ?? ""] : [],
+      (metadata?.labels?.[groupLabel] ?? memberGroup) === group ? [metadata?.name ?? ""] : [],
     );
   const checks: Check[] = [];
   for (const trial of trials(clientParameters(experiment))) {

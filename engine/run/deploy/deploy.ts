@@ -22,6 +22,7 @@ import { createDeploymentPoller } from "./deployment-watch.ts";
 import { failedSetupText } from "./failed-setup.ts";
 import { failingProgramText, type ProgramAccess } from "./failing-program.ts";
 import { createMemberReplacer } from "./outdated-members.ts";
+import { createDeadlockFinder } from "./peer-deadlock.ts";
 import { refusedImageText } from "./refused-image.ts";
 import { StartupFailure } from "./startup-failure.ts";
 
@@ -92,7 +93,7 @@ async function watchStartup(deployment: WatchedNetwork, started: AbortSignal, wo
     await work({ ...signals, children }, images);
   } catch (error) {
     const reason = startupFailure.signal.aborted ? startupFailure.signal.reason : error;
-    const hasJobs = ["setup", "afterStart"].some((field) => field in loaded.experiment.network);
+    const hasJobs = ["setup", "afterStart", "deploy"].some((field) => field in loaded.experiment.network);
     if (signals.command.aborted) throw reason;
     const { core, namespace, access } = clusterOf(deployment);
     if (!startupFailure.signal.aborted && !started.aborted) await addSchedulerReasons(reason, core, namespace);
@@ -134,6 +135,7 @@ async function superviseStartup(
   const poll = createDeploymentPoller(core, namespace, reporter, access);
   const replaceOutdated = createMemberReplacer({ core, apps }, namespace, reporter);
   const checkScheduling = createSchedulingCheck(core, namespace);
+  const findDeadlock = createDeadlockFinder({ core, apps, access }, deployment.loaded.experiment, reporter);
   let earlierUids: ReadonlySet<string | undefined> | undefined;
   // The update may not have reached a pod of an earlier deployment yet, and may then correct it.
   const isAwaited = ({ metadata, spec }: V1Pod) =>
@@ -144,6 +146,7 @@ async function superviseStartup(
     const pods = await replaceOutdated(snapshot);
     return (
       refusedImageText(pods, snapshot.warnings, images, connection.name) ??
+      (await findDeadlock({ ...snapshot, pods })) ??
       (await failingProgramText(access, { ...snapshot, pods }, images)) ??
       (await checkScheduling(pods.filter(isAwaited)))
     );

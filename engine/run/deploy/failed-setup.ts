@@ -1,5 +1,6 @@
 import type { V1Pod } from "@kubernetes/client-node";
 import { nameLabel } from "../../../components/kubernetes/labels.ts";
+import { releasePodLabel } from "../../../schema/network/member-pods.ts";
 import {
   afterStartName,
   ownContainerName,
@@ -14,7 +15,7 @@ const shownLines = 40;
 const podCreationMs = 5_000;
 
 /**
- * Returns an error message with the output of a setup command, the start time check or `afterStart`, if one of them failed
+ * Returns an error message with the output of a setup command, the start time check, `afterStart` or a Job of a release, if one of them failed
  * after `sinceMs`.
  */
 export async function failedSetupText(
@@ -26,9 +27,12 @@ export async function failedSetupText(
   const log: ProgramAccess["log"] = (request) => access.log({ ...request, tailLines: shownLines });
   for (const pod of pods) {
     const job = pod.metadata?.labels?.[nameLabel];
-    if ((job !== setupName && job !== afterStartName) || pod.status?.phase === "Succeeded") continue;
+    const { labels = {} } = pod.metadata ?? {};
+    const ofRelease = releasePodLabel in labels ? labels["batch.kubernetes.io/job-name"] : undefined;
+    if ((job !== setupName && job !== afterStartName && !ofRelease) || pod.status?.phase === "Succeeded") continue;
     const failure = programFailures(pod, [], sinceMs)[0] ?? timeoutOf(pod, sinceMs, nowMs);
     if (failure === undefined || failure.reason === "Completed") continue;
+    if (ofRelease) return `Job/${ofRelease} failed: ${await describeProgramFailure({ ...access, log }, pod, failure)}`;
     const { name, state } = failure.container;
     const explanation = name === ownContainerName("await") ? state?.terminated?.message?.trim() : undefined;
     if (explanation) return `the check of the start time failed: ${explanation}`;

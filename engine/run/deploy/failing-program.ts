@@ -1,4 +1,5 @@
 import type { CoreV1Api, CoreV1Event, V1Container, V1ContainerStatus, V1Pod } from "@kubernetes/client-node";
+import { releasePodLabel } from "../../../schema/network/member-pods.ts";
 import { ownContainerName } from "../../../schema/network/setup.ts";
 import type { PodCommand } from "../../../schema/run/spec.ts";
 import { listSockets } from "../../../schema/run/spec.ts";
@@ -114,6 +115,9 @@ export async function describeProgramFailure(
   const log = excerpt?.map((line) => `\n  | ${line}`).join("");
   const lines = log === "" ? "\n  Its log is empty." : (log ?? "");
   const spec = containerOf(pod, failure);
+  const isFirst = container.name === pod.spec?.containers[0]?.name;
+  const what = `its program (${spec?.image}${isFirst ? "" : ` in container ${container.name}`}) ${found}.${lines}`;
+  if (releasePodLabel in Object(pod.metadata?.labels)) return `${what}\n  ${releaseAdvice(failure, log ?? "")}`;
   const advice =
     remedy ??
     (state === "unready"
@@ -121,8 +125,17 @@ export async function describeProgramFailure(
       : logErrorFixes.find(([reason]) => reason.test(log ?? ""))?.[1]) ??
     "Fix its settings.";
   const lookup = failedLookupPattern.test(log ?? "") && !waitsForPeers(pod) ? ` ${failedLookupFix}` : "";
-  const isFirst = container.name === pod.spec?.containers[0]?.name;
-  return `its program (${spec?.image}${isFirst ? "" : ` in container ${container.name}`}) ${found}.${lines}\n  ${advice}${lookup}`;
+  return `${what}\n  ${advice}${lookup}`;
+}
+
+/** The settings that the other advice names do not exist for the pods of releases. */
+function releaseAdvice({ state, reason }: ProgramFailure, log: string): string {
+  if (reason === "OOMKilled") return "Raise the memory limit in the release.";
+  const isOfImage =
+    state === "not started" || (state === "ended" && /permission denied|not found|no such file/i.test(log));
+  const ofImage =
+    " An image from `network.images` needs the programs, the `user` and the `entrypoint` of the one that it replaces.";
+  return `Correct the values or the templates of the release.${isOfImage ? ofImage : ""}`;
 }
 
 const waitsForPeers = ({ spec }: V1Pod): boolean =>

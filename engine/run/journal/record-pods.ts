@@ -1,6 +1,6 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { CoreV1Api, V1ContainerStatus, V1Pod } from "@kubernetes/client-node";
-import { networkSelector } from "../../../schema/network/member-pods.ts";
+import { isOfNetwork } from "../../../schema/network/member-pods.ts";
 import type { MemberPod } from "../../../schema/results/journal.ts";
 import { isMemberContainer, longRunningStatuses } from "../../../workloads/conductor/pod.ts";
 import { isReady } from "../../network/cluster/pods.ts";
@@ -38,7 +38,7 @@ export function createPodRecorder(
   let known = "";
   return async (): Promise<void> => {
     // `resourceVersion: "0"` reads from the API server's cache. Slightly stale data is acceptable here.
-    const { items } = await api.listNamespacedPod({ namespace, labelSelector: networkSelector, resourceVersion: "0" });
+    const items = (await api.listNamespacedPod({ namespace, resourceVersion: "0" })).items.filter(isOfNetwork);
     const pods = items.map(memberPod);
     const now = JSON.stringify(pods);
     if (now !== known) note({ pods });

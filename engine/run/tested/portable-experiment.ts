@@ -1,6 +1,7 @@
 /** Describes an experiment in a way that is the same in every checkout. */
 
 import { dirname, relative } from "node:path";
+import type { Release } from "../../../schema/charts/sections.ts";
 import type { Experiment } from "../../../schema/experiment.ts";
 import { mapLeaves } from "../../../schema/files/pending-values.ts";
 import { isGoFolder } from "../../../schema/images/assembled-image.ts";
@@ -13,6 +14,7 @@ const localPath = "(local)";
 /** The fields of a `network` section or of a group that name local files, other than its images. */
 interface PathFields {
   readonly from?: string;
+  readonly deploy?: readonly Partial<Release>[];
   readonly volume?: { readonly from?: string };
   readonly groups?: Readonly<Record<string, PathFields>>;
   readonly connector?: { readonly module?: string; readonly files?: readonly string[] };
@@ -23,11 +25,15 @@ interface PathFields {
  * what a run tests. It can contain bigints, so serialize it with `stringifyExactJson`.
  */
 export function portableExperiment(experiment: Experiment): unknown {
-  const { network, ...rest } = mapImages(experiment, portableImage);
+  const { network, faults, ...rest } = mapImages(experiment, portableImage);
   // The system of a package may give these fields another meaning.
   const section = builtInSystems.includes(network.system) ? portableSection(network as PathFields) : network;
-  return { ...rest, network: section };
+  const portable = faults.map((fault) => ("to" in fault ? { ...fault, to: withoutSource(fault.to ?? {}) } : fault));
+  return { ...rest, faults: portable, network: section };
 }
+
+/** The digests in `network.rendered` identify the files and the values of a release. */
+const withoutSource = ({ helm: _h, kustomize: _k, manifests: _m, values: _v, ...release }: Partial<Release>) => release;
 
 function portableImage(image: ImageField): unknown {
   if (typeof image === "string" || "builtIn" in image) return image;
@@ -41,11 +47,12 @@ function portableImage(image: ImageField): unknown {
 }
 
 function portableSection(section: PathFields): PathFields {
-  const { from, volume, groups, connector } = section;
+  const { from, deploy, volume, groups, connector } = section;
   const { module, files = [] } = connector ?? {};
   return {
     ...section,
     ...(from !== undefined && { from: localPath }),
+    ...(deploy !== undefined && { deploy: deploy.map(withoutSource) }),
     ...(volume?.from !== undefined && { volume: { ...volume, from: localPath } }),
     ...(groups?.constructor === Object && {
       groups: Object.fromEntries(Object.entries(groups).map(([name, group]) => [name, portableSection(group)])),

@@ -55,6 +55,7 @@ export function requireSamePrograms(before: ProgramDigests, after: ProgramDigest
 export async function programsOf(experiment: Experiment, chosen: ChosenTarget): Promise<Program[]> {
   return [
     ...(await imagesOf(experiment, chosen)),
+    ...releasesOf(experiment),
     ...(await initialDataOf(experiment)),
     ...(await projectCodeOf(experiment)),
   ];
@@ -92,6 +93,15 @@ async function imageDigest(name: string): Promise<string> {
     if (error instanceof InputError && published !== undefined) return published;
     throw error;
   });
+}
+
+function releasesOf({ network }: Experiment): Program[] {
+  const { digests = {} } = (network.system === "custom" && network.rendered) || {};
+  return Object.entries(digests).map(([name, digest]) => ({
+    role: `release ${name}`,
+    source: `release ${name}`,
+    digest,
+  }));
 }
 
 async function initialDataOf({ network }: Experiment): Promise<Program[]> {

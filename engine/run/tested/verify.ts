@@ -3,7 +3,7 @@
 import type { V1Pod, V1StatefulSet } from "@kubernetes/client-node";
 import { declaredAnnotation } from "../../../components/kubernetes/labels.ts";
 import { RunFailure } from "../../../schema/errors.ts";
-import { networkSelector } from "../../../schema/network/member-pods.ts";
+import { isOfNetwork } from "../../../schema/network/member-pods.ts";
 import type { DeclaredObject } from "../../../stacks/component/tracked-objects.ts";
 import { coreApi } from "../../../targets/kube-client.ts";
 import { mapLimited } from "../../../workloads/core/map-limited.ts";
@@ -22,10 +22,9 @@ export async function requireDeclaredContent(
   objects: readonly DeclaredObject[],
   applied: readonly AppliedResource[],
 ): Promise<void> {
-  const { items: pods } = await coreApi(place.config).listNamespacedPod({
-    namespace: place.namespace,
-    labelSelector: networkSelector,
-  });
+  const pods = (await coreApi(place.config).listNamespacedPod({ namespace: place.namespace })).items.filter(
+    isOfNetwork,
+  );
   const ofObjects = await mapLimited(objects, (object) => differencesOf(place, object, pods), concurrentReads);
   // `drift: "allow"` must not let another image take the place of the declared one.
   const workloads = objects.filter(({ type }) => /:(StatefulSet|Deployment)$/.test(type));

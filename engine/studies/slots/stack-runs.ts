@@ -5,11 +5,12 @@ import {
   faultsNeed,
   hasAgentMemberFaults,
   holdsContainers,
-  holdsMembers,
 } from "../../../components/workload/run-spec.ts";
 import { versionsOf } from "../../../schema/actions/upgrades.ts";
+import { chartChangesOf } from "../../../schema/charts/additions.ts";
 import type { InputError } from "../../../schema/errors.ts";
 import { fileInputError } from "../../../schema/errors.ts";
+import { holdsMembers } from "../../../schema/faults/faults.ts";
 import type { LoadedExperiment } from "../../../schema/load.ts";
 import type { Claim } from "../../network/lease.ts";
 import type { StackLocks } from "../../network/locks.ts";
@@ -38,6 +39,8 @@ export const deploymentKeyOf = ({ experiment }: Pick<LoadedExperiment, "experime
     faultsNeed(experiment, "own-file-system"),
     faultsNeed(experiment, "rollout"),
     faultsNeed(experiment, "eviction"),
+    faultsNeed(experiment, "chart"),
+    chartChangesOf(experiment),
   ]);
 
 /** A place for one network of a command. */

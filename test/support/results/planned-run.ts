@@ -36,7 +36,8 @@ function turnOf({ atMs, tookMs = 300, exitCode = 0, ...changes }: Turn, ordinal:
   const times = { seenAtMs: endedAtMs, readyAtMs: endedAtMs + startupMs };
   const next = podRecord(pod, { uid: `new-${pod}`, revision: "kv-2", ...times, ...changes.replacement });
   const member = { ...untouched, goneAtMs, replacementUid: next.uid, readyAtMs: next.readyAtMs, ...changes.member };
-  return { member, records: [podRecord(pod, { goneAtMs, shutdown, ...changes.stopped }), next] };
+  const stopped = podRecord(pod, { goneAtMs, shutdown, ...changes.stopped });
+  return { member, records: member.replacementUid === null ? [stopped] : [stopped, next] };
 }
 
 /** Analyses a run of 30 s with one planned restart of all three members, which starts after 2 s. */

@@ -17,7 +17,7 @@ export interface FaultContext {
   >;
   /** What planned restarts need in addition. */
   readonly planned?: {
-    readonly kubernetes: Pick<Kubernetes, "evict" | "statefulSet" | "restartStatefulSet">;
+    readonly kubernetes: Pick<Kubernetes, "evict" | "statefulSet" | "restartStatefulSet" | "request">;
     /** The records of the run's pod watch, which change as the pods do. */
     readonly pods: readonly PodRecord[];
     /** Returns the block heights of the pods that respond. It is empty if the network has no blocks. */
@@ -92,7 +92,7 @@ export interface FaultHandler {
     fault: PlannedMemberFault,
   ) => Promise<void>;
   /** Returns the names of all pods that the fault hits if it targets these. */
-  readonly widen?: (context: FaultContext, targets: readonly string[]) => Promise<readonly string[]>;
+  readonly widen?: (context: FaultContext, targets: readonly string[], index: number) => Promise<readonly string[]>;
   /** Examines the pods just before the injection, and returns further evidence for each of them. */
   readonly inspect?: (
     context: FaultContext,

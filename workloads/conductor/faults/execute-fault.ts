@@ -130,7 +130,7 @@ async function injectFault(
   if (handler.widen !== undefined && typeof victims !== "string") {
     const targets = victims.map(({ endpoint }) => endpoint.pod);
     for (const pod of targets) context.hit.delete(pod);
-    const pods = await handler.widen(context, targets);
+    const pods = await handler.widen(context, targets, fault.index);
     evidence.target = {
       ordinals: context.spec.endpoints.flatMap(({ pod, ordinal }) => (pods.includes(pod) ? ordinal : [])),
     };

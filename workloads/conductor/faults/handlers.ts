@@ -1,6 +1,7 @@
 import type { MemberFaultKind } from "../../../schema/faults/faults.ts";
 import type { CrashKind } from "../../../schema/faults/member-faults.ts";
 import type { PlannedMemberFault } from "../../../schema/run/spec.ts";
+import { chartUpgradeFault } from "./chart-upgrade.ts";
 import { clockFault } from "./clock.ts";
 import type { FaultHandler } from "./context.ts";
 import { corruptFault } from "./corrupt.ts";
@@ -36,6 +37,7 @@ export const faultHandlers: FaultHandlers = {
   "rolling-restart": rollingRestartFault,
   stop: withDowntime(stopFault),
   evict: evictFault,
+  "chart-upgrade": chartUpgradeFault,
 };
 
 export const crashMethods: Readonly<Record<CrashKind, CrashMethod>> = { kill: killProcesses, power: cutPower };

@@ -5,6 +5,7 @@ import { isReadyPod, type PodRecord } from "../../../schema/network/member-pods.
 import { mapLimited } from "../../core/map-limited.ts";
 import { pause } from "../pause.ts";
 import type { Pod } from "../pod.ts";
+import { statefulSetOf } from "../upgrades/pod-versions.ts";
 import {
   addObservation,
   createLeaderTracker,
@@ -63,8 +64,38 @@ export function plannedRestart(
   };
 }
 
-const hasEnded = ({ members, blocked }: MutableEvidence): boolean =>
-  members.every(({ readyAtMs }) => readyAtMs !== null) || (blocked !== undefined && blocked.unreadyPod === undefined);
+const hasEnded = ({ members, blocked, chart }: MutableEvidence): boolean =>
+  (members.every(({ readyAtMs }) => readyAtMs !== null) && chart?.doneSteps === chart?.steps) ||
+  (blocked !== undefined && blocked.unreadyPod === undefined);
+
+/** Returns true if the members that belong to a StatefulSet have been replaced and are ready. */
+export const hasRolledOut = ({ members }: MutableEvidence, set: string): boolean =>
+  members.every(({ pod, readyAtMs }) => statefulSetOf(pod) !== set || readyAtMs !== null);
+
+/** Waits until the controller has seen the change of a StatefulSet, so that its new pods count as part of the fault. */
+export async function recordRevision({ planned, spec, over }: PlannedContext, evidence: MutableEvidence, set: string) {
+  for (; !over.aborted; await pause(pollMs, over)) {
+    const { metadata, status } = await planned.kubernetes.statefulSet(spec.pods.namespace, set);
+    if (status.observedGeneration < metadata.generation) continue;
+    evidence.revisions = [...new Set([...(evidence.revisions ?? []), status.updateRevision ?? ""])];
+    return;
+  }
+}
+
+/** Returns the pods that Kubernetes replaces when the pod template of a StatefulSet changes. */
+export async function rolledPodsOf(basic: FaultContext, name: string, targets: readonly string[]): Promise<string[]> {
+  const { planned, spec } = plannedContext(basic);
+  const existing = planned.pods.filter(({ goneAtMs }) => goneAtMs === null).map(({ pod }) => pod);
+  const { updateStrategy } = (await planned.kubernetes.statefulSet(spec.pods.namespace, name)).spec;
+  if (updateStrategy?.type === "OnDelete")
+    throw new Error(`StatefulSet ${name} has the strategy OnDelete, so Kubernetes replaces no pod; use evict instead`);
+  const firstOrdinal = updateStrategy?.rollingUpdate?.partition ?? 0;
+  const rolled = [...existing, ...targets].filter(
+    (pod) => statefulSetOf(pod) === name && Number(pod.slice(name.length + 1)) >= firstOrdinal,
+  );
+  if (rolled.length === 0) throw new Error(`the partition of StatefulSet ${name} excludes all its pods`);
+  return rolled;
+}
 
 /** A member whose processes cannot be listed is still stopped. The verdict then says what it could not check. */
 async function listPrograms(context: FaultContext, evidence: MutableEvidence, pods: readonly Pod[]) {
@@ -93,7 +124,7 @@ async function followMembers(
 ): Promise<void> {
   const trackLeader = createLeaderTracker(evidence, context, watch);
   const { isGradual } = faultTraits[evidence.kind];
-  const stateOf = () => JSON.stringify([evidence.members, evidence.blocked, evidence.revisions]);
+  const stateOf = () => JSON.stringify([evidence.members, evidence.blocked, evidence.revisions, evidence.chart]);
   for (let saved = stateOf(); !isOver(); await pause(pollMs, context.over)) {
     const running = evidence.members.filter(({ goneAtMs }) => goneAtMs === null);
     const records = Map.groupBy(context.planned.pods, ({ pod }) => pod);

@@ -91,6 +91,13 @@ describe("a halt during a rollout", () => {
     );
   });
 
+  test("does not count if `usualGap` allows it", async () => {
+    const faults = [{ at: "2s", kind: "rolling-restart" }];
+    const editExperiment = (experiment: object) => ({ ...experiment, faults, usualGap: "8s" });
+    const { summary } = await analysePlannedRun("rolling-restart", early, { outage, editExperiment });
+    expect(summary.metrics.rollout_halt).toBe(0);
+  });
+
   test("is only related to the stopped member without such evidence", async () => {
     const objectives = [{ metric: "rollout_halt", max: "5s" }];
     const { summary } = await analysePlannedRun("rolling-restart", inTurn(), { outage, objectives });
@@ -132,4 +139,41 @@ describe("an operation that does not end", () => {
     const run = await analysePlannedRun("rolling-restart", stuck, { evidence });
     expect(statesOf(run)).toMatchObject({ verdict: "invalid", rollout: "unknown" });
   });
+});
+
+describe("a chart upgrade", () => {
+  const steps = { steps: 3, doneSteps: 3 };
+
+  test("fails the run if it regenerates a Secret, although the rollout was harmless", async () => {
+    const chart = { ...steps, regenerated: ["net/cookie"] };
+    const { summary } = await analysePlannedRun("rolling-restart", inTurn(), { evidence: { chart } });
+    expect(conclusion(summary)).toMatch(/^the run failed because an upgrade .* regenerated cookie in Secret net/);
+  });
+
+  test("fails the run if a hook fails", async () => {
+    const chart = { ...steps, doneSteps: 0, failure: "its hook Job/migrate did not succeed" };
+    const evidence = { chart, blocked: { sinceMs: measureFromMs + 3_000 } };
+    const { summary } = await analysePlannedRun("rolling-restart", [{ atMs: null }, { atMs: null }, { atMs: null }], {
+      evidence,
+    });
+    expect(conclusion(summary)).toMatch(
+      /^the run failed because fault 1 .* failed: its hook Job\/migrate did not succeed/,
+    );
+  });
+
+  test("does not pass while a hook is still running", async () => {
+    const run = await analysePlannedRun("rolling-restart", inTurn(), {
+      evidence: { chart: { ...steps, doneSteps: 2 } },
+    });
+    expect(statesOf(run)).toMatchObject({ verdict: "invalid", rollout: "unknown" });
+  });
+});
+
+test("a pod that OrderedReady does not create is charged to the pod that is not ready", async () => {
+  const first = { atMs: 2_100, replacement: { readyAtMs: null, isOrdered: true } } as const;
+  const absent = { atMs: 2_100, member: { replacementUid: null, readyAtMs: null } };
+  const { summary } = await analysePlannedRun("stop", [first, absent, absent], { measureMs: 70_000 });
+  expect(conclusion(summary)).toMatch(
+    /because kv-0 was not ready after .*, and OrderedReady does not create kv-1 and kv-2/,
+  );
 });

@@ -47,6 +47,7 @@ class Cluster {
     pods: this.pods,
     heights: async () => this.heights,
     kubernetes: {
+      request: () => Promise.reject(new Error("only a chart upgrade sends requests")),
       evict: async (_, { name }) => {
         const down = names.map((one) => this.#current(one)).filter((pod) => pod.goneAtMs ?? pod.readyAtMs === null);
         if (down.length >= this.maxUnavailable) return "the budget needs more healthy pods";

@@ -92,7 +92,7 @@ test("the pod recorder records each pod change once, and each container exit onc
   const status = { name: "kv", restartCount: 1, ready: true, image: "", imageID: "" };
   const termination = { exitCode: 2, reason: "Error", finishedAt: new Date(), containerID: "c1" };
   const pod = {
-    metadata: { name: "kv-0", namespace: "n", uid: "u" },
+    metadata: { name: "kv-0", namespace: "n", uid: "u", labels: { "app.kubernetes.io/component": "network" } },
     spec: {
       containers: [
         { name: "shell", image: "s" },
