@@ -54,7 +54,20 @@ test("every fault definition must declare whether the fault can lose data", () =
   // @ts-expect-error canLoseData is required
   ({ done: "stopped", state: "down", back: "up" }) satisfies FaultTraits;
   expect(faultKinds.filter((kind) => faultTraits[kind].canLoseData).sort()).toEqual(
-    ["clock", "corrupt", "disk", "kill", "memory", "partition", "pause", "power", "upgrade", "wipe", "chart-upgrade", ...planned].sort(),
+    [
+      "clock",
+      "corrupt",
+      "disk",
+      "kill",
+      "memory",
+      "partition",
+      "pause",
+      "power",
+      "upgrade",
+      "wipe",
+      "chart-upgrade",
+      ...planned,
+    ].sort(),
   );
   expect(faultKinds.filter((kind) => faultTraits[kind].erases && !faultTraits[kind].canLoseData)).toEqual([]);
 });
