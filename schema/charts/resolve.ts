@@ -56,8 +56,9 @@ export function withReleaseFields(written: Fields, known: ReadReleases, isRecord
     isRecorded && network.rendered !== undefined
       ? { rendered: network.rendered as Rendered, problems: [] }
       : describeReleases(placedReleases(releases, written), known);
-  if (problems.length === 0) problems.push(...selectionProblems(network, members, rendered));
   if (problems.length > 0) return { written, problems };
+  const wrongSelections = selectionProblems(network, members, rendered);
+  if (wrongSelections.length > 0) return { written, problems: wrongSelections };
   const sets = memberSetsOf({ members, rendered });
   const groups = rendered.sets
     .filter((set) => !sets.includes(set))

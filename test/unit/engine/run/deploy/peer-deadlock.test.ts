@@ -3,8 +3,8 @@ import { expect, test, vi } from "vitest";
 import { createDeadlockFinder } from "../../../../../engine/run/deploy/peer-deadlock.ts";
 
 const labels = { "orrery.dev/from-release": "true" };
-const podOf = (name: string) =>
-  ({ metadata: { name, uid: name, labels, ownerReferences: [{ kind: "StatefulSet", name: "net" }] } }) as V1Pod;
+const ownerReferences = [{ apiVersion: "apps/v1", kind: "StatefulSet", name: "net", uid: "net" }];
+const podOf = (name: string): V1Pod => ({ metadata: { name, uid: name, labels, ownerReferences } });
 const warnings = [{ reason: "Unhealthy", involvedObject: { uid: "net-0" } }] as CoreV1Event[];
 
 /** Returns what the finder says at the first failed probe and a minute later. */
