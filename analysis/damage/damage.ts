@@ -149,10 +149,11 @@ function crashEvent({ conductor, measureFromMs }: CompleteRun, group: CrashGroup
   };
 }
 
-function describeCrash({ reason, exitCode, line, restart, probe }: Crash): string {
+function describeCrash({ reason, exitCode, line, restart, hookFault, probe }: Crash): string {
   const version = restart?.fault.versionName ?? restart?.fault.image;
   const occasion = restart && (version === undefined ? faultName(restart.fault) : `its upgrade to ${version}`);
-  const when = occasion === undefined ? "" : ` after ${occasion}`;
+  const cause = hookFault === undefined ? occasion : `its preStop hook had run in ${faultName(hookFault)}`;
+  const when = cause === undefined ? "" : ` after ${cause}`;
   if (probe !== undefined) return probeRestartText(probe, when);
   if (reason === "OOMKilled") return `ran out of memory${when}`;
   if (exitCode === killedExitCode) return `was killed unexpectedly${when}`;

@@ -88,6 +88,8 @@ export const podRecordSchema = z.strictObject({
   shutdown: z
     .strictObject({
       graceMs: z.number(),
+      /** True if a container has a `preStop` hook. */
+      hasHook: z.literal(true).optional(),
       endedAtMs: z.number().nullable(),
       exits: z.array(z.strictObject({ container: z.string(), exitCode: z.int(), reason: z.string() })),
     })

@@ -24,6 +24,8 @@ const faultExitGraceMs = 5_000;
  * pod that is already ready within this time of the start must have existed before.
  */
 const minPodStartupMs = 1_000;
+/** An exit within this time of a pod's creation may be a consequence of the hook that its predecessor ran. */
+const hookEffectMs = 60_000;
 /**
  * Returns true if a pod was evicted for exceeding its limits: `Usage of EmptyDir volume "data" exceeds the limit
  * "1Gi".`
@@ -80,6 +82,8 @@ export interface CrashExit extends Readonly<PodRecord["ends"][number]> {
   readonly probe?: ProbeRestart | undefined;
   /** The fault or upgrade from which the pod was still starting. */
   readonly restart?: { readonly fault: FaultEvidence; readonly stoppedAtMs: number };
+  /** The planned restart in which the member had run a `preStop` hook shortly before. */
+  readonly hookFault?: FaultEvidence;
 }
 
 /** Returns the exits that count as `restarts`, and the tolerated exits of a replaced or paused pod. */
@@ -96,6 +100,9 @@ export function crashExits({ conductor }: ConductorRecord): CrashExit[] {
         .filter((member) => member.replacementUid === uid && !wasTarget(member, uid))
         .map(({ goneAtMs }) => ({ fault, stoppedAtMs: goneAtMs ?? record.seenAtMs })),
     );
+    const replacedUid = restart?.fault.members.find(({ replacementUid }) => replacementUid === uid)?.uid;
+    const { shutdown } = members?.pods.find((other) => other.uid === replacedUid) ?? {};
+    const hookFault = shutdown?.hasHook && restart && faultTraits[restart.fault.kind].isGraceful && restart.fault;
     return ends.flatMap((end, index) => {
       const causes = faults.filter((fault) => exitsCausedBy(fault, record).includes(end));
       const others = causes.filter((fault) => fault !== restart?.fault);
@@ -106,11 +113,12 @@ export function crashExits({ conductor }: ConductorRecord): CrashExit[] {
         ...end,
         pod,
         probe: probeRestartOf(record, end),
-        previousExitAtMs: previous?.atMs ?? restart?.stoppedAtMs ?? -Infinity,
+        previousExitAtMs: previous?.atMs ?? shutdown?.endedAtMs ?? restart?.stoppedAtMs ?? -Infinity,
         isCounted: causes.length === 0,
         needsPanic: others.length > 0 || (causes.length > 0 && end.atMs < (readyAtMs ?? 0)),
         hasRecovered: isReadyPod(record) || record.goneAtMs !== null,
         ...(restart !== undefined && isStarting && { restart }),
+        ...(hookFault && end.atMs <= record.seenAtMs + hookEffectMs && { hookFault }),
       };
     });
   });

@@ -1,6 +1,7 @@
 /** Derives the record of a pod from the states that the API server reports. */
 import { isReadyPod, orderedLabel, type PodRecord } from "../../schema/network/member-pods.ts";
 import {
+  hasStopHook,
   isMemberContainer,
   isReady,
   longRunningContainers,
@@ -87,7 +88,8 @@ export function updatePodRecord(record: PodRecord, pod: PodObject, isDeleted: bo
 function recordShutdown(record: PodRecord, pod: PodObject, nowMs: number): void {
   const { deletionGracePeriodSeconds } = pod.metadata;
   if (deletionGracePeriodSeconds === undefined) return;
-  record.shutdown ??= { graceMs: 1000 * deletionGracePeriodSeconds, endedAtMs: null, exits: [] };
+  const hook = hasStopHook(pod.spec) && { hasHook: true as const };
+  record.shutdown ??= { graceMs: 1000 * deletionGracePeriodSeconds, ...hook, endedAtMs: null, exits: [] };
   const statuses = longRunningStatuses(pod).filter(isMemberContainer);
   if (record.shutdown.endedAtMs !== null || statuses.some(({ state }) => state?.running !== undefined)) return;
   record.shutdown.endedAtMs = nowMs;

@@ -239,7 +239,7 @@ export function podOf(pod: PodObject): Pod {
   return {
     ...(volumePaths.length > 0 && { volumePaths }),
     ...(spec.initContainers?.some(({ name }) => name === holdName) && { hold }),
-    ...(longRunningContainers(spec).some(({ lifecycle }) => lifecycle?.preStop) && { hasStopHook: true }),
+    ...(hasStopHook(spec) && { hasStopHook: true }),
     name: metadata.name,
     uid: metadata.uid,
     node: spec.nodeName,
@@ -270,4 +270,8 @@ export function podOf(pod: PodObject): Pod {
 function parseCores(quantity: string | undefined): number | null {
   if (quantity === undefined) return null;
   return quantity.endsWith("m") ? Number(quantity.slice(0, -1)) / 1000 : Number(quantity);
+}
+
+export function hasStopHook(spec: PodObject["spec"]): boolean {
+  return longRunningContainers(spec).some(({ lifecycle }) => lifecycle?.preStop);
 }

@@ -82,6 +82,30 @@ test.each([
   expect(summary.members?.changes.filter(({ by }) => by === "itself")).toHaveLength(restarts);
 });
 
+test.each([
+  ["stop", 'kv-1 crashed after its preStop hook had run in fault 1 (stop) with "Fatal: not a member"'],
+  ["kill", 'kv-1 crashed with "Fatal: not a member"'],
+] as const)("an exit after a %s names a hook that ran, and no line of the previous pod", async (kind, text) => {
+  const lines = [lineAt(4_200, "panic: during the shutdown"), lineAt(11_400, "Fatal: not a member")];
+  const { summary } = await analyseCrashedRun([], lines, {
+    editConductor: (conductor) => {
+      const times = { goneAtMs: measureFromMs + 4_000, readyAtMs: measureFromMs + 5_000 };
+      const faults = conductor.faults.map((fault) => ({
+        ...fault,
+        kind,
+        members: fault.members.map((one) => ({ ...one, ...times, pod: "kv-1", uid: "old", replacementUid: "new" })),
+      }));
+      const shutdown = { graceMs: 30_000, hasHook: true as const, endedAtMs: measureFromMs + 4_500, exits: [] };
+      const pods = [
+        podRecord("kv-1", { uid: "old", goneAtMs: times.goneAtMs, shutdown }),
+        podRecord("kv-1", { uid: "new", readyAtMs: times.readyAtMs, ends: [exitAt(11_500)] }),
+      ];
+      return { ...conductor, faults, members: { pods } };
+    },
+  });
+  expect(summary.damage?.[0]?.text).toBe(text);
+});
+
 test("a new version that refuses its database leads with its error", async () => {
   const { summary } = await analyseCrashedRun([], [lineAt(6_000, "Fatal: database version is 8, want 7")], {
     editConductor: (conductor) => ({
