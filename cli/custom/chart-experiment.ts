@@ -3,7 +3,8 @@ import { existsSync, statSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { yamlText } from "../../schema/advice/format-fix.ts";
 import { describeReleases } from "../../schema/charts/describe.ts";
-import type { Release, RenderedSet } from "../../schema/charts/sections.ts";
+import type { Release } from "../../schema/charts/releases.ts";
+import type { RenderedSet } from "../../schema/charts/sections.ts";
 import { InputError } from "../../schema/errors.ts";
 
 /** Marks what the user must complete. */

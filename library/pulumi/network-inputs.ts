@@ -4,7 +4,7 @@ import { dirname, resolve } from "node:path";
 import type * as pulumi from "@pulumi/pulumi";
 import { findConfigFile } from "../../components/config-file.ts";
 import { loadConfig } from "../../components/system-package.ts";
-import type { Release } from "../../schema/charts/sections.ts";
+import type { Release } from "../../schema/charts/releases.ts";
 import { fileInputError, InputError } from "../../schema/errors.ts";
 import type { Experiment, WrittenExperiment } from "../../schema/experiment.ts";
 import { pendingValue } from "../../schema/files/pending-values.ts";

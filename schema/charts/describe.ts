@@ -5,8 +5,9 @@ import { stringifyExactJson } from "../files/exact-numbers.ts";
 import { secretInputPrefix } from "../files/pending-values.ts";
 import { parseBytes } from "../units.ts";
 import { type ChartObject, containersOfObject, hasPods, isHook, objectId } from "./objects.ts";
+import type { Release } from "./releases.ts";
 import { type ReleaseSource, readRelease, renderRelease } from "./render.ts";
-import type { Release, Rendered, RenderedSet } from "./sections.ts";
+import type { Rendered, RenderedSet } from "./sections.ts";
 import { refusalProblems, selectObjects } from "./select-objects.ts";
 import { upgradeKeyOf } from "./upgrades.ts";
 

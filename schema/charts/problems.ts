@@ -1,10 +1,9 @@
 /** Finds the settings that need releases in a network without them, and the upgrades that a release cannot have. */
 import { collectFindings, type ValidationFinding } from "../advice/fixes.ts";
 import type { Experiment, ExperimentOf } from "../experiment.ts";
-import { type FaultKind, kindNeeds } from "../faults/faults.ts";
+import { kindNeeds } from "../faults/faults.ts";
 import { faultOccurrences } from "../faults/timing.ts";
 import { systemOf } from "../systems/index.ts";
-import type { Rendered } from "./sections.ts";
 import { changesRelease, splitUpgrade, upgradedReleases } from "./upgrades.ts";
 
 export function chartProblems(experiment: Experiment): ValidationFinding[] {
@@ -54,18 +53,5 @@ export function chartProblems(experiment: Experiment): ValidationFinding[] {
       rule: "a run upgrades each release at most once.",
       fix: "Test the later upgrade in another experiment.",
     },
-  );
-}
-
-/** Finds the rollouts that would never start, because Kubernetes does not replace the pods of a StatefulSet. */
-export function manualRolloutProblems(
-  { rendered }: { readonly rendered?: Rendered | undefined },
-  faults: readonly { readonly kind: FaultKind }[],
-): ValidationFinding[] {
-  const set = rendered?.sets.find(({ isManual }) => isManual);
-  const rule = `StatefulSet ${set?.name} has the strategy OnDelete, so Kubernetes replaces no pod.`;
-  const fix = "Use the strategy RollingUpdate, or evict the pods instead.";
-  return faults.flatMap(({ kind }, index) =>
-    set !== undefined && kindNeeds(kind, "rollout") ? { path: `faults[${index}]`, rule, fix } : [],
   );
 }

@@ -6,7 +6,7 @@ import { extname, join, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { stringifyExactJson } from "../files/exact-numbers.ts";
 import { type ChartObject, parseObjects } from "./objects.ts";
-import { isRemoteChart, type Release } from "./sections.ts";
+import { isRemoteChart, type Release } from "./releases.ts";
 
 /** The requests that toolchain/charts/main.ts reads from its standard input. */
 export type RenderRequest =

@@ -6,15 +6,8 @@ import type { ValidationFinding } from "../advice/fixes.ts";
 import type { Experiment, ExperimentOf } from "../experiment.ts";
 import { podFields } from "../systems/custom-pods.ts";
 import { describeReleases, type PlacedRelease, type ReadReleases } from "./describe.ts";
-import {
-  chartFields,
-  imageKeyOf,
-  type Release,
-  type Rendered,
-  type RenderedSet,
-  releaseChangeSchema,
-  releasesSchema,
-} from "./sections.ts";
+import { type Release, releaseChangeSchema, releasesSchema } from "./releases.ts";
+import { chartFields, imageKeyOf, type Rendered, type RenderedSet } from "./sections.ts";
 import { changesRelease, splitUpgrade, upgradedReleases } from "./upgrades.ts";
 
 type Fields = Readonly<Record<string, unknown>>;

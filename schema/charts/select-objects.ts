@@ -10,7 +10,7 @@ import {
   leavesNamespace,
   objectId,
 } from "./objects.ts";
-import type { Release } from "./sections.ts";
+import type { Release } from "./releases.ts";
 
 export interface Selection {
   /** The objects to deploy and the hooks to run, in the given namespace. */

@@ -1,6 +1,6 @@
 /** Upgrades of Helm releases. An action with a chart is executed as a fault of the kind `chart-upgrade`. */
 import { basename } from "node:path";
-import { type Release, type ReleaseChange, releaseChangeFields } from "./sections.ts";
+import { type Release, type ReleaseChange, releaseChangeFields } from "./releases.ts";
 
 /** Returns true if an upgrade changes the chart or a value. */
 export const changesRelease = ({ helm, version, values, set }: ReleaseChange): boolean =>

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { collectFindings, orLess, orMore } from "../advice/fixes.ts";
-import { releaseChangeSchema } from "../charts/sections.ts";
+import { releaseChangeSchema } from "../charts/releases.ts";
 import { upgradeLabel } from "../charts/upgrades.ts";
 import { cpuSchema, durationSchema, shareSchema, signedDurationSchema, sizeSchema } from "../units.ts";
 import { crashAgainProblems, crashPointFields, storedCrashPoints } from "./crash-points.ts";

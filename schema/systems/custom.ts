@@ -1,8 +1,9 @@
 import { z } from "zod";
 import { createUpgradeSchema } from "../actions/upgrades.ts";
 import { collectFindings, type ValidationFinding } from "../advice/fixes.ts";
-import { manualRolloutProblems } from "../charts/problems.ts";
-import { chartFields, hasHelmRelease, releaseChangeFields } from "../charts/sections.ts";
+import { manualRolloutProblems } from "../charts/manual-rollouts.ts";
+import { hasHelmRelease, releaseChangeFields } from "../charts/releases.ts";
+import { chartFields } from "../charts/sections.ts";
 import { commonFaultKinds, volumeFaultKinds } from "../faults/faults.ts";
 import { networkLinks } from "../links/profiles.ts";
 import { maxMemberPods } from "../network/member-pods.ts";

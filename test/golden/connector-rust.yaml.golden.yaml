@@ -1,5 +1,6 @@
 experiment:
   actions: []
+  card: {add: [rolling-restart, stop-all, evict]}
   faults: [{at: 3000, kind: kill, target: {ordinals: [0]}}, {at: 20000, for: 5000, kind: pause, target: {ordinals: [0]}}]
   name: connector-rust
   network:
@@ -53,6 +54,22 @@ graph:
       metadata: {labels: {owner: simulation connector-rust connector-rust}, name: stored-data, namespace: orrery-connector-rust}
   - {orrery:components:Simulation$orrery:observability:Observability::observability: {}}
   - {orrery:components:Simulation$orrery:custom:CustomNetwork::network: {}}
+  - orrery:custom:CustomNetwork$kubernetes:networking.k8s.io/v1:NetworkPolicy::network-traffic:
+      metadata: {labels: {owner: network connector-rust custom}, namespace: orrery-connector-rust}
+      spec:
+        egress:
+          - {ports: [{port: 53, protocol: UDP}, {port: 53, protocol: TCP}]}
+          - ports: [{port: 6379, protocol: TCP}]
+            to: [{podSelector: {matchLabels: {app.kubernetes.io/instance: connector-rust, app.kubernetes.io/name: custom}}}]
+        ingress:
+          - from:
+              - {podSelector: {matchLabels: {app.kubernetes.io/instance: connector-rust, app.kubernetes.io/name: custom}}}
+              - {podSelector: {matchLabels: {app.kubernetes.io/instance: connector-rust, app.kubernetes.io/name: driver}}}
+              - {podSelector: {matchLabels: {app.kubernetes.io/instance: connector-rust, app.kubernetes.io/name: conductor}}}
+              - {ipBlock: {cidr: 198.19.128.0/17}}
+            ports: [{port: 6379, protocol: TCP}]
+        podSelector: {matchLabels: {app.kubernetes.io/instance: connector-rust, app.kubernetes.io/name: custom}}
+        policyTypes: [Ingress, Egress]
   - orrery:custom:CustomNetwork$kubernetes:core/v1:Service::network-member-service:
       metadata:
         annotations: {pulumi.com/skipAwait: "true"}
@@ -125,22 +142,6 @@ graph:
       spec:
         maxUnavailable: 1
         selector: {matchLabels: {app.kubernetes.io/instance: connector-rust, app.kubernetes.io/name: custom, orrery.dev/group: member}}
-  - orrery:custom:CustomNetwork$kubernetes:networking.k8s.io/v1:NetworkPolicy::network-traffic:
-      metadata: {labels: {owner: network connector-rust custom}, namespace: orrery-connector-rust}
-      spec:
-        egress:
-          - {ports: [{port: 53, protocol: UDP}, {port: 53, protocol: TCP}]}
-          - ports: [{port: 6379, protocol: TCP}]
-            to: [{podSelector: {matchLabels: {app.kubernetes.io/instance: connector-rust, app.kubernetes.io/name: custom}}}]
-        ingress:
-          - from:
-              - {podSelector: {matchLabels: {app.kubernetes.io/instance: connector-rust, app.kubernetes.io/name: custom}}}
-              - {podSelector: {matchLabels: {app.kubernetes.io/instance: connector-rust, app.kubernetes.io/name: driver}}}
-              - {podSelector: {matchLabels: {app.kubernetes.io/instance: connector-rust, app.kubernetes.io/name: conductor}}}
-              - {ipBlock: {cidr: 198.19.128.0/17}}
-            ports: [{port: 6379, protocol: TCP}]
-        podSelector: {matchLabels: {app.kubernetes.io/instance: connector-rust, app.kubernetes.io/name: custom}}
-        policyTypes: [Ingress, Egress]
   - {orrery:components:Simulation$orrery:workload:Conductor::conductor: {}}
   - orrery:workload:Conductor$kubernetes:core/v1:Secret::conductor-key:
       (secret): [stringData]
@@ -156,6 +157,7 @@ graph:
         - {apiGroups: [""], resources: [pods/exec], verbs: [create, get]}
         - {apiGroups: [""], resources: [pods/resize], verbs: [patch]}
         - {apiGroups: [""], resources: [configmaps], verbs: [get]}
+        - {apiGroups: [""], resources: [events], verbs: [watch]}
         - {apiGroups: [""], resources: [pods/log], verbs: [get]}
   - orrery:workload:Conductor$kubernetes:rbac.authorization.k8s.io/v1:RoleBinding::conductor-binding:
       metadata: {labels: {owner: conductor connector-rust conductor}, name: conductor, namespace: orrery-connector-rust}

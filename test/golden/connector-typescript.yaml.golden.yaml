@@ -1,5 +1,6 @@
 experiment:
   actions: []
+  card: {add: [rolling-restart, stop-all, evict]}
   faults:
     - {at: 3000, kind: kill, target: {count: 1, role: leader}}
     - {at: 20000, for: 5000, kind: partition, links: {isolate: {role: leader}}}
@@ -91,6 +92,22 @@ graph:
       metadata: {labels: {owner: simulation connector-typescript connector-typescript}, name: stored-data, namespace: orrery-connector-typescript}
   - {orrery:components:Simulation$orrery:observability:Observability::observability: {}}
   - {orrery:components:Simulation$orrery:custom:CustomNetwork::network: {}}
+  - orrery:custom:CustomNetwork$kubernetes:networking.k8s.io/v1:NetworkPolicy::network-traffic:
+      metadata: {labels: {owner: network connector-typescript custom}, namespace: orrery-connector-typescript}
+      spec:
+        egress:
+          - {ports: [{port: 53, protocol: UDP}, {port: 53, protocol: TCP}]}
+          - ports: [{port: 2379, protocol: TCP}, {port: 2380, protocol: TCP}, {port: 2381, protocol: TCP}]
+            to: [{podSelector: {matchLabels: {app.kubernetes.io/instance: connector-typescript, app.kubernetes.io/name: custom}}}]
+        ingress:
+          - from:
+              - {podSelector: {matchLabels: {app.kubernetes.io/instance: connector-typescript, app.kubernetes.io/name: custom}}}
+              - {podSelector: {matchLabels: {app.kubernetes.io/instance: connector-typescript, app.kubernetes.io/name: driver}}}
+              - {podSelector: {matchLabels: {app.kubernetes.io/instance: connector-typescript, app.kubernetes.io/name: conductor}}}
+              - {ipBlock: {cidr: 198.19.128.0/17}}
+            ports: [{port: 2379, protocol: TCP}, {port: 2380, protocol: TCP}, {port: 2381, protocol: TCP}]
+        podSelector: {matchLabels: {app.kubernetes.io/instance: connector-typescript, app.kubernetes.io/name: custom}}
+        policyTypes: [Ingress, Egress]
   - orrery:custom:CustomNetwork$kubernetes:core/v1:ConfigMap::network-member-files:
       data:
         file-0: |
@@ -341,22 +358,6 @@ graph:
   - orrery:custom:CustomNetwork$kubernetes:core/v1:ConfigMap::network-started:
       data: {started: ""}
       metadata: {labels: {owner: network connector-typescript custom}, name: members-started, namespace: orrery-connector-typescript}
-  - orrery:custom:CustomNetwork$kubernetes:networking.k8s.io/v1:NetworkPolicy::network-traffic:
-      metadata: {labels: {owner: network connector-typescript custom}, namespace: orrery-connector-typescript}
-      spec:
-        egress:
-          - {ports: [{port: 53, protocol: UDP}, {port: 53, protocol: TCP}]}
-          - ports: [{port: 2379, protocol: TCP}, {port: 2380, protocol: TCP}, {port: 2381, protocol: TCP}]
-            to: [{podSelector: {matchLabels: {app.kubernetes.io/instance: connector-typescript, app.kubernetes.io/name: custom}}}]
-        ingress:
-          - from:
-              - {podSelector: {matchLabels: {app.kubernetes.io/instance: connector-typescript, app.kubernetes.io/name: custom}}}
-              - {podSelector: {matchLabels: {app.kubernetes.io/instance: connector-typescript, app.kubernetes.io/name: driver}}}
-              - {podSelector: {matchLabels: {app.kubernetes.io/instance: connector-typescript, app.kubernetes.io/name: conductor}}}
-              - {ipBlock: {cidr: 198.19.128.0/17}}
-            ports: [{port: 2379, protocol: TCP}, {port: 2380, protocol: TCP}, {port: 2381, protocol: TCP}]
-        podSelector: {matchLabels: {app.kubernetes.io/instance: connector-typescript, app.kubernetes.io/name: custom}}
-        policyTypes: [Ingress, Egress]
   - {orrery:components:Simulation$orrery:workload:Conductor::conductor: {}}
   - orrery:workload:Conductor$kubernetes:core/v1:Secret::conductor-key:
       (secret): [stringData]
@@ -372,6 +373,7 @@ graph:
         - {apiGroups: [""], resources: [pods/exec], verbs: [create, get]}
         - {apiGroups: [""], resources: [pods/resize], verbs: [patch]}
         - {apiGroups: [""], resources: [configmaps], verbs: [get]}
+        - {apiGroups: [""], resources: [events], verbs: [watch]}
         - {apiGroups: [""], resources: [pods/log], verbs: [get]}
   - orrery:workload:Conductor$kubernetes:rbac.authorization.k8s.io/v1:RoleBinding::conductor-binding:
       metadata: {labels: {owner: conductor connector-typescript conductor}, name: conductor, namespace: orrery-connector-typescript}

@@ -1,5 +1,6 @@
 experiment:
   actions: []
+  card: {add: [rolling-restart, stop-all, evict]}
   faults:
     - {at: 5000, kind: kill, target: {ordinals: [1]}}
     - {at: 20000, for: 8000, kind: partition, links: {between: [{ordinals: [2, 4], weight: over 1/3}, others]}}
@@ -114,6 +115,35 @@ graph:
   - {orrery:components:Simulation$orrery:observability:Observability::observability: {}}
   - orrery:components:Simulation$kubernetes:core/v1:ConfigMap::simulation-holds: {metadata: {labels: {owner: simulation cosmos cosmos}, name: orrery-hold, namespace: orrery-cosmos}}
   - {orrery:components:Simulation$orrery:custom:CustomNetwork::network: {}}
+  - orrery:custom:CustomNetwork$kubernetes:core/v1:Secret::network-credentials:
+      (secret): [stringData]
+      metadata: {labels: {owner: network cosmos custom}, name: cosmos-credentials, namespace: orrery-cosmos}
+      stringData: {accounts: "64", accounts-key: e86c5ba51fad9ba5d063b39abd7c20f96991ccb07b776b87d219332e15fd17bb}
+  - orrery:custom:CustomNetwork$kubernetes:core/v1:ConfigMap::network-accounts:
+      data:
+        ORRERY_ACCOUNTS: wasm1ghzvh4m6w74n2dafjlyuf9qd63tn827mwnjypa wasm14ec4eqq603agzm29mmfhkwwfjjwfqlqct7kt6l wasm1dca7gu2c0kqhzs2nmq2nf56a04un44jq6gqvww wasm1qne03p0zslf3luc4en4drx4ukdpxwkpy7ymzp9 wasm1ay5p28dum8plh8xpjk8ah2u6er5tz5krx3eadc wasm17a7t46v406r5uvvxpwrdugqphkf6egg5fh6gd2 wasm1yfn0dfrsntvucz6xq5g8797gaqadmdm7gjp77z wasm1z5s3zunacck6rvl4u2pw763zx3te8d0gvg2fn7 wasm1va6r9928e6c0k9vdnp23mlmh55lh0kusjhv5jr wasm1anlk4mvsdmxdmkq9meangcpeg9rdg0vz29kmvs wasm1e9pk6vu56j0s7njfckyfgjpjm8xz9g488tt0j4 wasm1ae6az5nh065hdjmvmz7em2lr5lcqps7uhyvtxn wasm15xxvezecm9vh2f58ctzwx6d7t4ru6h3p3am439 wasm1afdf0qwclp8dcyfpp4mlknccj95fr2ahxje7ly wasm1sucz8fgfjr3zjhp6qffg22k6mwhcrdnjxy90at wasm14nwals6st9r4a6jgsraw7h7u9gtudlck7vaj8z wasm12dm9nwvkhfhl6ycuahdrww7eeujwgqj2hf6r4k wasm1nw39nz4gxn0zt6shen3ecyrurcwhl5y3m7xl8s wasm1a553tl8nespvqht4r5pgwzmvea62n0x43h742v wasm10d4722cgmqqh6zcva553knw9vnrhqs5swc8tj6 wasm1u3jnush57f3a0lankw0wkhxk5u94u9lyep4kzl wasm1chpmajt8urgj8uc30qmdhy7a8hx3smucg7a8g7 wasm1sdnqwlpdu7ywct6xsmjq2w975h54ekt3vxwl8h wasm13eczjy3nq042tt4ds2d8u4cq063gpjzxj4v04g wasm12vlwuvg0hf080jsf0t75g80qmgss05ltvfz5m5 wasm1avc8fgelxc0ep2c9ctewuwl8luydxl2q9clvg9 wasm1ft97ma8z9vyhydln80emc84lsmryl9yhyrqd0z wasm1j7he66jw4qzppd6mr3f24mcr4utnh4luw532ng wasm18qwf725naaptr2w46jun6jzmvnyfgl0w6zw6jv wasm1j59t35c7j0x94xn7k2eh4wh2lzlltvk24qetn2 wasm1p08vw2wv84ff0qltp0ldqtent7vd5mserttk2j wasm1hvts40q2uxqd5tcucvzvdcc033mccw2exy3nx9 wasm100uzamngdvvnrlrusfcd04f5y6yf48e7fswfqr wasm1dpmm3lr6nt9smvclv5mdw3n5rjrp8dhkxsvvvn wasm1pje8436yc49y9rqlk9dcynx48ym2udt0egu3mw wasm1kn8n60z3clrdfu48lt262j86x2zl0sqj80a8ye wasm1vvgmud2yttx47gcjjv4yy8rhv5cg6wdgtkmukd wasm18zwau5cwaklng87h5rrm2ryvwafk0zda4cy7r3 wasm1pu8t20uvaglrt67pudr56qv0hadjw253ucvaxs wasm1snlgc59e0hgrdhdrqg3p5c2zl57h6dtx2w233q wasm1hz2sq4qrmh0y5a3u3kmpfpnwuhyythfu8w4eyy wasm1zw4jrgna4wl0sd42k08x0gtsfh0h6pg2wnfcz6 wasm1k038532cvmhhp5fqsfqdw3tqtjmtmsuc9mmalj wasm1xv3apd9fkgwcj8drw0wqmlf8du3d6qxuy9mykc wasm1yrexdafqlvv6fk38an0zfw4wcsxnmtqtqtwnde wasm169vvzjhq7zly8f7dqpq58mlzs8ct4mzmj3dg95 wasm1tg4xct0225j7kzz6kw9t4dcpjdmhmeunzmxe37 wasm1yt5gsvhpzq6p09jkagge4fg9mr9pljyksywesd wasm1q7q06un7p53eqc0vwa20k82fn586kswtgecgye wasm15460c6rfwpuh2c0pa4xgpud3ueq9x3nn59sxvg wasm1d2ttus8af8qrwsee34jsr6kuur05ld2c0hcame wasm17lke9lgv9ns0pa5vkkz5waff0m309a554st5dg wasm1krdxce5j6cp8f7pvqe32varatvmg3cake2dm37 wasm13l67cmmt4tdvl97cvs0hygthcerecran039cz4 wasm1chp45vkfuahc88ulykeltt20j50c38tgqk3a09 wasm157xaztqxwaezukwtnad352f838ds88fkmlyncu wasm1wgleenc20xdsg0fx49xc5qasmw4s4dzwtnap0g wasm15dvjew3qpeaj3cd64qar3qwnngrw0xcvv2lj6d wasm1v5arwcyusx43x4f0pr8gl98l5uauvscmw9845m wasm1y0gvvt4j4kwne2z7zmulmgttka29apmgjp7e6u wasm1y9f75nq4js96nf79l8k9pnpmvxk9a43r85anvc wasm1k7te6vm6f4fwkg8vxvrxsf8jpmtgdtngekc8dz wasm1dmq8egp5cyzh24v50u0gt26csc5g6cgkzy7hxk wasm1pur7c3s64npnje9thry53jglkz2tva9hrrl9vm wasm1wk9ppl8pxknnpalkczldye8vjuc84xww76j6dn wasm163flpt8mxg2nntzxzqasc0xcztternq6surkg8 wasm12nu3v2w2n78gma982yp5jw6w8k3we0l7yx0vgj wasm195f6fkcn62fhv8wga69ue0mfvk2ga6n4nxm793 wasm1nejd9tslzjr8jm05lvhzrmf6e6wkdk3lqvkm6k
+      metadata: {labels: {owner: network cosmos custom}, name: cosmos-accounts, namespace: orrery-cosmos}
+  - orrery:custom:CustomNetwork$kubernetes:core/v1:Secret::network-setup-keys:
+      (secret): [stringData]
+      metadata: {labels: {owner: network cosmos custom}, name: cosmos-setup-keys, namespace: orrery-cosmos}
+      stringData:
+        ORRERY_OPERATOR_KEYS: abeb9000a16e5c046cae592f79238f8cef019b298e162288247909dc7581d3aa 525f5b7145c7a001751a09824841a6ce7af4640feabd5f29c48c1197ca17c29a 219ab87a05a05ec462386814844c4a47e628a45a41cc9a6a4d09680e4bb9fe10 704087ae52aa38d3bcb6ae857cb4c87d722a730a340c26f962b7b58528d676ff 6ef70b3a8ba3e6c333fb9b2006d779d4dcbb49550426ffb6a6805f054e257c1e
+  - orrery:custom:CustomNetwork$kubernetes:networking.k8s.io/v1:NetworkPolicy::network-traffic:
+      metadata: {labels: {owner: network cosmos custom}, namespace: orrery-cosmos}
+      spec:
+        egress:
+          - {ports: [{port: 53, protocol: UDP}, {port: 53, protocol: TCP}]}
+          - ports: [{port: 26657, protocol: TCP}, {port: 26656, protocol: TCP}]
+            to: [{podSelector: {matchLabels: {app.kubernetes.io/instance: cosmos, app.kubernetes.io/name: custom}}}]
+        ingress:
+          - from:
+              - {podSelector: {matchLabels: {app.kubernetes.io/instance: cosmos, app.kubernetes.io/name: custom}}}
+              - {podSelector: {matchLabels: {app.kubernetes.io/instance: cosmos, app.kubernetes.io/name: driver}}}
+              - {podSelector: {matchLabels: {app.kubernetes.io/instance: cosmos, app.kubernetes.io/name: conductor}}}
+              - {ipBlock: {cidr: 198.19.128.0/17}}
+            ports: [{port: 26657, protocol: TCP}, {port: 26656, protocol: TCP}]
+        podSelector: {matchLabels: {app.kubernetes.io/instance: cosmos, app.kubernetes.io/name: custom}}
+        policyTypes: [Ingress, Egress]
   - orrery:custom:CustomNetwork$kubernetes:core/v1:ConfigMap::network-member-files:
       data:
         file-0: |
@@ -156,19 +186,6 @@ graph:
             -e 's/^timeout_commit = .*/timeout_commit = "1s"/' -e 's/^timeout_propose = .*/timeout_propose = "1s"/' \
             -e 's/^persistent_peers_max_dial_period = .*/persistent_peers_max_dial_period = "2s"/' /setup/*/config/config.toml
       metadata: {labels: {orrery.dev/group: member, owner: network cosmos custom}, name: member-files, namespace: orrery-cosmos}
-  - orrery:custom:CustomNetwork$kubernetes:core/v1:Secret::network-credentials:
-      (secret): [stringData]
-      metadata: {labels: {owner: network cosmos custom}, name: cosmos-credentials, namespace: orrery-cosmos}
-      stringData: {accounts: "64", accounts-key: e86c5ba51fad9ba5d063b39abd7c20f96991ccb07b776b87d219332e15fd17bb}
-  - orrery:custom:CustomNetwork$kubernetes:core/v1:ConfigMap::network-accounts:
-      data:
-        ORRERY_ACCOUNTS: wasm1ghzvh4m6w74n2dafjlyuf9qd63tn827mwnjypa wasm14ec4eqq603agzm29mmfhkwwfjjwfqlqct7kt6l wasm1dca7gu2c0kqhzs2nmq2nf56a04un44jq6gqvww wasm1qne03p0zslf3luc4en4drx4ukdpxwkpy7ymzp9 wasm1ay5p28dum8plh8xpjk8ah2u6er5tz5krx3eadc wasm17a7t46v406r5uvvxpwrdugqphkf6egg5fh6gd2 wasm1yfn0dfrsntvucz6xq5g8797gaqadmdm7gjp77z wasm1z5s3zunacck6rvl4u2pw763zx3te8d0gvg2fn7 wasm1va6r9928e6c0k9vdnp23mlmh55lh0kusjhv5jr wasm1anlk4mvsdmxdmkq9meangcpeg9rdg0vz29kmvs wasm1e9pk6vu56j0s7njfckyfgjpjm8xz9g488tt0j4 wasm1ae6az5nh065hdjmvmz7em2lr5lcqps7uhyvtxn wasm15xxvezecm9vh2f58ctzwx6d7t4ru6h3p3am439 wasm1afdf0qwclp8dcyfpp4mlknccj95fr2ahxje7ly wasm1sucz8fgfjr3zjhp6qffg22k6mwhcrdnjxy90at wasm14nwals6st9r4a6jgsraw7h7u9gtudlck7vaj8z wasm12dm9nwvkhfhl6ycuahdrww7eeujwgqj2hf6r4k wasm1nw39nz4gxn0zt6shen3ecyrurcwhl5y3m7xl8s wasm1a553tl8nespvqht4r5pgwzmvea62n0x43h742v wasm10d4722cgmqqh6zcva553knw9vnrhqs5swc8tj6 wasm1u3jnush57f3a0lankw0wkhxk5u94u9lyep4kzl wasm1chpmajt8urgj8uc30qmdhy7a8hx3smucg7a8g7 wasm1sdnqwlpdu7ywct6xsmjq2w975h54ekt3vxwl8h wasm13eczjy3nq042tt4ds2d8u4cq063gpjzxj4v04g wasm12vlwuvg0hf080jsf0t75g80qmgss05ltvfz5m5 wasm1avc8fgelxc0ep2c9ctewuwl8luydxl2q9clvg9 wasm1ft97ma8z9vyhydln80emc84lsmryl9yhyrqd0z wasm1j7he66jw4qzppd6mr3f24mcr4utnh4luw532ng wasm18qwf725naaptr2w46jun6jzmvnyfgl0w6zw6jv wasm1j59t35c7j0x94xn7k2eh4wh2lzlltvk24qetn2 wasm1p08vw2wv84ff0qltp0ldqtent7vd5mserttk2j wasm1hvts40q2uxqd5tcucvzvdcc033mccw2exy3nx9 wasm100uzamngdvvnrlrusfcd04f5y6yf48e7fswfqr wasm1dpmm3lr6nt9smvclv5mdw3n5rjrp8dhkxsvvvn wasm1pje8436yc49y9rqlk9dcynx48ym2udt0egu3mw wasm1kn8n60z3clrdfu48lt262j86x2zl0sqj80a8ye wasm1vvgmud2yttx47gcjjv4yy8rhv5cg6wdgtkmukd wasm18zwau5cwaklng87h5rrm2ryvwafk0zda4cy7r3 wasm1pu8t20uvaglrt67pudr56qv0hadjw253ucvaxs wasm1snlgc59e0hgrdhdrqg3p5c2zl57h6dtx2w233q wasm1hz2sq4qrmh0y5a3u3kmpfpnwuhyythfu8w4eyy wasm1zw4jrgna4wl0sd42k08x0gtsfh0h6pg2wnfcz6 wasm1k038532cvmhhp5fqsfqdw3tqtjmtmsuc9mmalj wasm1xv3apd9fkgwcj8drw0wqmlf8du3d6qxuy9mykc wasm1yrexdafqlvv6fk38an0zfw4wcsxnmtqtqtwnde wasm169vvzjhq7zly8f7dqpq58mlzs8ct4mzmj3dg95 wasm1tg4xct0225j7kzz6kw9t4dcpjdmhmeunzmxe37 wasm1yt5gsvhpzq6p09jkagge4fg9mr9pljyksywesd wasm1q7q06un7p53eqc0vwa20k82fn586kswtgecgye wasm15460c6rfwpuh2c0pa4xgpud3ueq9x3nn59sxvg wasm1d2ttus8af8qrwsee34jsr6kuur05ld2c0hcame wasm17lke9lgv9ns0pa5vkkz5waff0m309a554st5dg wasm1krdxce5j6cp8f7pvqe32varatvmg3cake2dm37 wasm13l67cmmt4tdvl97cvs0hygthcerecran039cz4 wasm1chp45vkfuahc88ulykeltt20j50c38tgqk3a09 wasm157xaztqxwaezukwtnad352f838ds88fkmlyncu wasm1wgleenc20xdsg0fx49xc5qasmw4s4dzwtnap0g wasm15dvjew3qpeaj3cd64qar3qwnngrw0xcvv2lj6d wasm1v5arwcyusx43x4f0pr8gl98l5uauvscmw9845m wasm1y0gvvt4j4kwne2z7zmulmgttka29apmgjp7e6u wasm1y9f75nq4js96nf79l8k9pnpmvxk9a43r85anvc wasm1k7te6vm6f4fwkg8vxvrxsf8jpmtgdtngekc8dz wasm1dmq8egp5cyzh24v50u0gt26csc5g6cgkzy7hxk wasm1pur7c3s64npnje9thry53jglkz2tva9hrrl9vm wasm1wk9ppl8pxknnpalkczldye8vjuc84xww76j6dn wasm163flpt8mxg2nntzxzqasc0xcztternq6surkg8 wasm12nu3v2w2n78gma982yp5jw6w8k3we0l7yx0vgj wasm195f6fkcn62fhv8wga69ue0mfvk2ga6n4nxm793 wasm1nejd9tslzjr8jm05lvhzrmf6e6wkdk3lqvkm6k
-      metadata: {labels: {owner: network cosmos custom}, name: cosmos-accounts, namespace: orrery-cosmos}
-  - orrery:custom:CustomNetwork$kubernetes:core/v1:Secret::network-setup-keys:
-      (secret): [stringData]
-      metadata: {labels: {owner: network cosmos custom}, name: cosmos-setup-keys, namespace: orrery-cosmos}
-      stringData:
-        ORRERY_OPERATOR_KEYS: abeb9000a16e5c046cae592f79238f8cef019b298e162288247909dc7581d3aa 525f5b7145c7a001751a09824841a6ce7af4640feabd5f29c48c1197ca17c29a 219ab87a05a05ec462386814844c4a47e628a45a41cc9a6a4d09680e4bb9fe10 704087ae52aa38d3bcb6ae857cb4c87d722a730a340c26f962b7b58528d676ff 6ef70b3a8ba3e6c333fb9b2006d779d4dcbb49550426ffb6a6805f054e257c1e
   - orrery:custom:CustomNetwork$kubernetes:core/v1:ServiceAccount::network-setup-account: {automountServiceAccountToken: false, metadata: {labels: {owner: setup cosmos setup}, name: setup, namespace: orrery-cosmos}}
   - orrery:custom:CustomNetwork$kubernetes:rbac.authorization.k8s.io/v1:Role::network-setup-role:
       metadata: {labels: {owner: setup cosmos setup}, name: setup, namespace: orrery-cosmos}
@@ -396,22 +413,6 @@ graph:
         maxUnavailable: 1
         selector: {matchLabels: {app.kubernetes.io/instance: cosmos, app.kubernetes.io/name: custom, orrery.dev/group: member}}
   - orrery:custom:CustomNetwork$kubernetes:core/v1:ConfigMap::network-started: {data: {started: ""}, metadata: {labels: {owner: network cosmos custom}, name: members-started, namespace: orrery-cosmos}}
-  - orrery:custom:CustomNetwork$kubernetes:networking.k8s.io/v1:NetworkPolicy::network-traffic:
-      metadata: {labels: {owner: network cosmos custom}, namespace: orrery-cosmos}
-      spec:
-        egress:
-          - {ports: [{port: 53, protocol: UDP}, {port: 53, protocol: TCP}]}
-          - ports: [{port: 26657, protocol: TCP}, {port: 26656, protocol: TCP}]
-            to: [{podSelector: {matchLabels: {app.kubernetes.io/instance: cosmos, app.kubernetes.io/name: custom}}}]
-        ingress:
-          - from:
-              - {podSelector: {matchLabels: {app.kubernetes.io/instance: cosmos, app.kubernetes.io/name: custom}}}
-              - {podSelector: {matchLabels: {app.kubernetes.io/instance: cosmos, app.kubernetes.io/name: driver}}}
-              - {podSelector: {matchLabels: {app.kubernetes.io/instance: cosmos, app.kubernetes.io/name: conductor}}}
-              - {ipBlock: {cidr: 198.19.128.0/17}}
-            ports: [{port: 26657, protocol: TCP}, {port: 26656, protocol: TCP}]
-        podSelector: {matchLabels: {app.kubernetes.io/instance: cosmos, app.kubernetes.io/name: custom}}
-        policyTypes: [Ingress, Egress]
   - {orrery:components:Simulation$orrery:workload:Conductor::conductor: {}}
   - orrery:workload:Conductor$kubernetes:core/v1:Secret::conductor-key:
       (secret): [stringData]
@@ -427,6 +428,7 @@ graph:
         - {apiGroups: [""], resources: [pods/exec], verbs: [create, get]}
         - {apiGroups: [""], resources: [pods/resize], verbs: [patch]}
         - {apiGroups: [""], resources: [configmaps], verbs: [get]}
+        - {apiGroups: [""], resources: [events], verbs: [watch]}
         - {apiGroups: [""], resourceNames: [orrery-hold], resources: [configmaps], verbs: [patch]}
         - {apiGroups: [""], resources: [pods/log], verbs: [get]}
   - orrery:workload:Conductor$kubernetes:rbac.authorization.k8s.io/v1:RoleBinding::conductor-binding:

@@ -1,5 +1,6 @@
 experiment:
   actions: []
+  card: {add: [rolling-restart, stop-all, evict]}
   faults: [{at: 5000, kind: kill, target: {count: 1, role: leader}}]
   name: etcd
   network:
@@ -58,6 +59,22 @@ graph:
       metadata: {labels: {owner: simulation etcd etcd}, name: stored-data, namespace: orrery-etcd}
   - {orrery:components:Simulation$orrery:observability:Observability::observability: {}}
   - {orrery:components:Simulation$orrery:custom:CustomNetwork::network: {}}
+  - orrery:custom:CustomNetwork$kubernetes:networking.k8s.io/v1:NetworkPolicy::network-traffic:
+      metadata: {labels: {owner: network etcd custom}, namespace: orrery-etcd}
+      spec:
+        egress:
+          - {ports: [{port: 53, protocol: UDP}, {port: 53, protocol: TCP}]}
+          - ports: [{port: 2379, protocol: TCP}, {port: 2380, protocol: TCP}]
+            to: [{podSelector: {matchLabels: {app.kubernetes.io/instance: etcd, app.kubernetes.io/name: custom}}}]
+        ingress:
+          - from:
+              - {podSelector: {matchLabels: {app.kubernetes.io/instance: etcd, app.kubernetes.io/name: custom}}}
+              - {podSelector: {matchLabels: {app.kubernetes.io/instance: etcd, app.kubernetes.io/name: driver}}}
+              - {podSelector: {matchLabels: {app.kubernetes.io/instance: etcd, app.kubernetes.io/name: conductor}}}
+              - {ipBlock: {cidr: 198.19.128.0/17}}
+            ports: [{port: 2379, protocol: TCP}, {port: 2380, protocol: TCP}]
+        podSelector: {matchLabels: {app.kubernetes.io/instance: etcd, app.kubernetes.io/name: custom}}
+        policyTypes: [Ingress, Egress]
   - orrery:custom:CustomNetwork$kubernetes:core/v1:Service::network-member-service:
       metadata:
         annotations: {pulumi.com/skipAwait: "true"}
@@ -138,22 +155,6 @@ graph:
       spec:
         maxUnavailable: 1
         selector: {matchLabels: {app.kubernetes.io/instance: etcd, app.kubernetes.io/name: custom, orrery.dev/group: member}}
-  - orrery:custom:CustomNetwork$kubernetes:networking.k8s.io/v1:NetworkPolicy::network-traffic:
-      metadata: {labels: {owner: network etcd custom}, namespace: orrery-etcd}
-      spec:
-        egress:
-          - {ports: [{port: 53, protocol: UDP}, {port: 53, protocol: TCP}]}
-          - ports: [{port: 2379, protocol: TCP}, {port: 2380, protocol: TCP}]
-            to: [{podSelector: {matchLabels: {app.kubernetes.io/instance: etcd, app.kubernetes.io/name: custom}}}]
-        ingress:
-          - from:
-              - {podSelector: {matchLabels: {app.kubernetes.io/instance: etcd, app.kubernetes.io/name: custom}}}
-              - {podSelector: {matchLabels: {app.kubernetes.io/instance: etcd, app.kubernetes.io/name: driver}}}
-              - {podSelector: {matchLabels: {app.kubernetes.io/instance: etcd, app.kubernetes.io/name: conductor}}}
-              - {ipBlock: {cidr: 198.19.128.0/17}}
-            ports: [{port: 2379, protocol: TCP}, {port: 2380, protocol: TCP}]
-        podSelector: {matchLabels: {app.kubernetes.io/instance: etcd, app.kubernetes.io/name: custom}}
-        policyTypes: [Ingress, Egress]
   - {orrery:components:Simulation$orrery:workload:Conductor::conductor: {}}
   - orrery:workload:Conductor$kubernetes:core/v1:Secret::conductor-key:
       (secret): [stringData]
@@ -169,6 +170,7 @@ graph:
         - {apiGroups: [""], resources: [pods/exec], verbs: [create, get]}
         - {apiGroups: [""], resources: [pods/resize], verbs: [patch]}
         - {apiGroups: [""], resources: [configmaps], verbs: [get]}
+        - {apiGroups: [""], resources: [events], verbs: [watch]}
         - {apiGroups: [""], resources: [pods/log], verbs: [get]}
   - orrery:workload:Conductor$kubernetes:rbac.authorization.k8s.io/v1:RoleBinding::conductor-binding:
       metadata: {labels: {owner: conductor etcd conductor}, name: conductor, namespace: orrery-etcd}

@@ -114,6 +114,30 @@ graph:
       metadata: {labels: {owner: simulation geth-split geth-split}, name: stored-data, namespace: orrery-geth-split}
   - {orrery:components:Simulation$orrery:observability:Observability::observability: {}}
   - {orrery:components:Simulation$orrery:custom:CustomNetwork::network: {}}
+  - orrery:custom:CustomNetwork$kubernetes:core/v1:Secret::network-credentials:
+      (secret): [stringData]
+      metadata: {labels: {owner: network geth-split custom}, name: evm-credentials, namespace: orrery-geth-split}
+      stringData: {accounts: "64", accounts-key: e86c5ba51fad9ba5d063b39abd7c20f96991ccb07b776b87d219332e15fd17bb}
+  - orrery:custom:CustomNetwork$kubernetes:core/v1:ConfigMap::network-accounts:
+      data:
+        ORRERY_ACCOUNTS: 0x7441F0850e69BFd4FfA5fF1dde7B397b4B66531E 0x566A30D757605Bf3Bc15421789528e3509413bBF 0x73719434E9a6B3F5bF3d79E8b0e5b90499223bA5 0xB679C2d745Af7adE996D19fD0826B32208A0F4f1 0x71ABFae0122c3CE9C2c010D29c880E00D6078e11 0x831C38B108715508B11EF75258fC5c6F56E8395d 0xF9545887551145828821c67b5D921503832F28d6 0x11940E29765f43406e5D8fF8f86122D3CD970520 0x9a5BD66E746B8503E9A34096ce515dF4E2589945 0x7e7c603Dc8976Cf473d5571A2382759bFB68DD82 0x7AABAE821126dcC28991D07958CCb8841573B1EE 0xA29E866890E966833AA485f2DA9848BCb97426aB 0x7DC8619D591ec85078b26F86C63B3106307222A4 0x2D5d69bc2c8484FffFb68F28a3FC73df2f8C3a60 0x202532c6ce056dAfB6039f84ac183fad3f62b0e5 0x0ab1b69421689232C663C6e5c277f49F680B764c 0x4d731b78BF4BA66fA988D32d280d228a04c303A6 0x51563CBa53f73D5410619C514d1664520Fd21585 0x1068D67A92b5cF795Ff12b48e9e8E43f5a428a6C 0xf1ee84a9072c04e6055d8bAF31803aB565f6BD32 0xDc0e2A3a93DCfC24acDd43fD88aDb7D11f77d641 0x6Cd0A9aCa95f3051a7F4BcAFa318179A837c53EB 0xeaC6fb1D41cd06947138353133659991781627c9 0x212f3F9108233013528Df9030Dc80eA12c35C758 0x02233c12629e1284604ce6252d1B40E3d0c546FC 0xaF89d5b5B3AEBC18B38861E9a269e90F91191df5 0x958b32e74A7E1370A81d3a3B72B60bE1a48F4eB7 0xD71Ff164C16E7824374AcDd93e3aC8ecc71F3444 0x1aCE15b09933c9Ea8E6A4767e65F10160ca57E24 0x1A400124E65ADd8FB710BB9FeBD3F905C7c76d6d 0xA176a26E3ca647a3adb8e82326f7987eDa98E082 0x73273ef47a41Ba7cc88B67ca46A1e2826f8E6079 0x07635749D23640916894845d6BA16c95B5726459 0x5D620e1E2788b93E3faa20f348D060Ca382bD9E5 0x70Ba084bDE2927f4d559e6c38483e113bE9359E6 0xDd9b424dDd1eB686E7baddfD2714015Ea737a955 0x4287565e76CdBa4050fb7FFe3EFA0b46A98197A5 0xEDb9134993370b043a539A121b1251C5D579F30F 0x96b64c3309d2241C59CB9Ca752cb6742A5746f11 0xB33f8302860102191e94ADAC5575828E34475E2c 0xB56B710BfE5F62E9D3C2DF4776EA77Fd549e20C6 0x5Bb9F27cda7B6a53a4f933867F38f01626a7278A 0x4dD909027A686A4894f62d60D6AC5447dB9beEFb 0xee35684f7433480a639608Bc5192081cb2F973f4 0xb6b230102bb7E7c046632BCf72675F058A50Af16 0x89564E766036d3d95635b565277aB4e6c814C90B 0xacD2e696d04bBc8CC475C947D09BD5fF5cF5BbA4 0xeD0A75FbA95C2220Bf694E3d080Da2584e0d125E 0xc168F38eCD76D337e7923ac8db760223c4858512 0x20FED1d7380F079722F13258958139B749c683B9 0xe0368BB3eA0D507104b5A59f8b413d59D532c452 0x82EDC644796b968F04C7B589Ec2335C1a88f3Ad3 0x73aA52713236A42aeDFf9885e46c22101EEDFeAC 0xfEFCA6EFe5B0c5bc8FB65994D4D392B7a4101F15 0x9a26e1557F8b64Ff769f2A4C034643C100965E90 0xdbd2398fC7141b5b5311670f817A69D5A9FA0B58 0x108ec37C40Ff3D52ef34C0469FF3Bc17Ca7B29e9 0x897eEdA42653C590D0725edB0B0Cb3883e2CEA8C 0x2687f80Eec7cbC075Dc865B63B379b8105655374 0x3d9cCEAF5567870A6b23f08648e95751D20B11Cc 0x247d325d19B70aD61aABd88f05BB312ab87C9c7D 0x783aF3c426c55b51E7ed8c28BdB3271Fe9eDe015 0x37d88d3C85ee1380FCFb660ab3b115b7F36055E5 0xE22Aa4475f0245B6393882B67a123521949a6301 0x487cd7F0501D1434db1c7262ABEe10A4468eb14C
+      metadata: {labels: {owner: network geth-split custom}, name: evm-accounts, namespace: orrery-geth-split}
+  - orrery:custom:CustomNetwork$kubernetes:networking.k8s.io/v1:NetworkPolicy::network-traffic:
+      metadata: {labels: {owner: network geth-split custom}, namespace: orrery-geth-split}
+      spec:
+        egress:
+          - {ports: [{port: 53, protocol: UDP}, {port: 53, protocol: TCP}]}
+          - ports: [{port: 8545, protocol: TCP}, {port: 30303, protocol: TCP}]
+            to: [{podSelector: {matchLabels: {app.kubernetes.io/instance: geth-split, app.kubernetes.io/name: custom}}}]
+        ingress:
+          - from:
+              - {podSelector: {matchLabels: {app.kubernetes.io/instance: geth-split, app.kubernetes.io/name: custom}}}
+              - {podSelector: {matchLabels: {app.kubernetes.io/instance: geth-split, app.kubernetes.io/name: driver}}}
+              - {podSelector: {matchLabels: {app.kubernetes.io/instance: geth-split, app.kubernetes.io/name: conductor}}}
+              - {ipBlock: {cidr: 198.19.128.0/17}}
+            ports: [{port: 8545, protocol: TCP}, {port: 30303, protocol: TCP}]
+        podSelector: {matchLabels: {app.kubernetes.io/instance: geth-split, app.kubernetes.io/name: custom}}
+        policyTypes: [Ingress, Egress]
   - orrery:custom:CustomNetwork$kubernetes:core/v1:ConfigMap::network-member-files:
       data:
         file-0: |
@@ -163,14 +187,6 @@ graph:
           done
           printf '[Node.P2P]\nStaticNodes = [%s]\n' "${peers#,}" >/setup/shared/peers.toml
       metadata: {labels: {orrery.dev/group: member, owner: network geth-split custom}, name: member-files, namespace: orrery-geth-split}
-  - orrery:custom:CustomNetwork$kubernetes:core/v1:Secret::network-credentials:
-      (secret): [stringData]
-      metadata: {labels: {owner: network geth-split custom}, name: evm-credentials, namespace: orrery-geth-split}
-      stringData: {accounts: "64", accounts-key: e86c5ba51fad9ba5d063b39abd7c20f96991ccb07b776b87d219332e15fd17bb}
-  - orrery:custom:CustomNetwork$kubernetes:core/v1:ConfigMap::network-accounts:
-      data:
-        ORRERY_ACCOUNTS: 0x7441F0850e69BFd4FfA5fF1dde7B397b4B66531E 0x566A30D757605Bf3Bc15421789528e3509413bBF 0x73719434E9a6B3F5bF3d79E8b0e5b90499223bA5 0xB679C2d745Af7adE996D19fD0826B32208A0F4f1 0x71ABFae0122c3CE9C2c010D29c880E00D6078e11 0x831C38B108715508B11EF75258fC5c6F56E8395d 0xF9545887551145828821c67b5D921503832F28d6 0x11940E29765f43406e5D8fF8f86122D3CD970520 0x9a5BD66E746B8503E9A34096ce515dF4E2589945 0x7e7c603Dc8976Cf473d5571A2382759bFB68DD82 0x7AABAE821126dcC28991D07958CCb8841573B1EE 0xA29E866890E966833AA485f2DA9848BCb97426aB 0x7DC8619D591ec85078b26F86C63B3106307222A4 0x2D5d69bc2c8484FffFb68F28a3FC73df2f8C3a60 0x202532c6ce056dAfB6039f84ac183fad3f62b0e5 0x0ab1b69421689232C663C6e5c277f49F680B764c 0x4d731b78BF4BA66fA988D32d280d228a04c303A6 0x51563CBa53f73D5410619C514d1664520Fd21585 0x1068D67A92b5cF795Ff12b48e9e8E43f5a428a6C 0xf1ee84a9072c04e6055d8bAF31803aB565f6BD32 0xDc0e2A3a93DCfC24acDd43fD88aDb7D11f77d641 0x6Cd0A9aCa95f3051a7F4BcAFa318179A837c53EB 0xeaC6fb1D41cd06947138353133659991781627c9 0x212f3F9108233013528Df9030Dc80eA12c35C758 0x02233c12629e1284604ce6252d1B40E3d0c546FC 0xaF89d5b5B3AEBC18B38861E9a269e90F91191df5 0x958b32e74A7E1370A81d3a3B72B60bE1a48F4eB7 0xD71Ff164C16E7824374AcDd93e3aC8ecc71F3444 0x1aCE15b09933c9Ea8E6A4767e65F10160ca57E24 0x1A400124E65ADd8FB710BB9FeBD3F905C7c76d6d 0xA176a26E3ca647a3adb8e82326f7987eDa98E082 0x73273ef47a41Ba7cc88B67ca46A1e2826f8E6079 0x07635749D23640916894845d6BA16c95B5726459 0x5D620e1E2788b93E3faa20f348D060Ca382bD9E5 0x70Ba084bDE2927f4d559e6c38483e113bE9359E6 0xDd9b424dDd1eB686E7baddfD2714015Ea737a955 0x4287565e76CdBa4050fb7FFe3EFA0b46A98197A5 0xEDb9134993370b043a539A121b1251C5D579F30F 0x96b64c3309d2241C59CB9Ca752cb6742A5746f11 0xB33f8302860102191e94ADAC5575828E34475E2c 0xB56B710BfE5F62E9D3C2DF4776EA77Fd549e20C6 0x5Bb9F27cda7B6a53a4f933867F38f01626a7278A 0x4dD909027A686A4894f62d60D6AC5447dB9beEFb 0xee35684f7433480a639608Bc5192081cb2F973f4 0xb6b230102bb7E7c046632BCf72675F058A50Af16 0x89564E766036d3d95635b565277aB4e6c814C90B 0xacD2e696d04bBc8CC475C947D09BD5fF5cF5BbA4 0xeD0A75FbA95C2220Bf694E3d080Da2584e0d125E 0xc168F38eCD76D337e7923ac8db760223c4858512 0x20FED1d7380F079722F13258958139B749c683B9 0xe0368BB3eA0D507104b5A59f8b413d59D532c452 0x82EDC644796b968F04C7B589Ec2335C1a88f3Ad3 0x73aA52713236A42aeDFf9885e46c22101EEDFeAC 0xfEFCA6EFe5B0c5bc8FB65994D4D392B7a4101F15 0x9a26e1557F8b64Ff769f2A4C034643C100965E90 0xdbd2398fC7141b5b5311670f817A69D5A9FA0B58 0x108ec37C40Ff3D52ef34C0469FF3Bc17Ca7B29e9 0x897eEdA42653C590D0725edB0B0Cb3883e2CEA8C 0x2687f80Eec7cbC075Dc865B63B379b8105655374 0x3d9cCEAF5567870A6b23f08648e95751D20B11Cc 0x247d325d19B70aD61aABd88f05BB312ab87C9c7D 0x783aF3c426c55b51E7ed8c28BdB3271Fe9eDe015 0x37d88d3C85ee1380FCFb660ab3b115b7F36055E5 0xE22Aa4475f0245B6393882B67a123521949a6301 0x487cd7F0501D1434db1c7262ABEe10A4468eb14C
-      metadata: {labels: {owner: network geth-split custom}, name: evm-accounts, namespace: orrery-geth-split}
   - orrery:custom:CustomNetwork$kubernetes:core/v1:ServiceAccount::network-setup-account:
       automountServiceAccountToken: false
       metadata: {labels: {owner: setup geth-split setup}, name: setup, namespace: orrery-geth-split}
@@ -385,22 +401,6 @@ graph:
         maxUnavailable: 1
         selector: {matchLabels: {app.kubernetes.io/instance: geth-split, app.kubernetes.io/name: custom, orrery.dev/group: member}}
   - orrery:custom:CustomNetwork$kubernetes:core/v1:ConfigMap::network-started: {data: {started: ""}, metadata: {labels: {owner: network geth-split custom}, name: members-started, namespace: orrery-geth-split}}
-  - orrery:custom:CustomNetwork$kubernetes:networking.k8s.io/v1:NetworkPolicy::network-traffic:
-      metadata: {labels: {owner: network geth-split custom}, namespace: orrery-geth-split}
-      spec:
-        egress:
-          - {ports: [{port: 53, protocol: UDP}, {port: 53, protocol: TCP}]}
-          - ports: [{port: 8545, protocol: TCP}, {port: 30303, protocol: TCP}]
-            to: [{podSelector: {matchLabels: {app.kubernetes.io/instance: geth-split, app.kubernetes.io/name: custom}}}]
-        ingress:
-          - from:
-              - {podSelector: {matchLabels: {app.kubernetes.io/instance: geth-split, app.kubernetes.io/name: custom}}}
-              - {podSelector: {matchLabels: {app.kubernetes.io/instance: geth-split, app.kubernetes.io/name: driver}}}
-              - {podSelector: {matchLabels: {app.kubernetes.io/instance: geth-split, app.kubernetes.io/name: conductor}}}
-              - {ipBlock: {cidr: 198.19.128.0/17}}
-            ports: [{port: 8545, protocol: TCP}, {port: 30303, protocol: TCP}]
-        podSelector: {matchLabels: {app.kubernetes.io/instance: geth-split, app.kubernetes.io/name: custom}}
-        policyTypes: [Ingress, Egress]
   - {orrery:components:Simulation$orrery:workload:Conductor::conductor: {}}
   - orrery:workload:Conductor$kubernetes:core/v1:Secret::conductor-key:
       (secret): [stringData]
@@ -416,6 +416,7 @@ graph:
         - {apiGroups: [""], resources: [pods/exec], verbs: [create, get]}
         - {apiGroups: [""], resources: [pods/resize], verbs: [patch]}
         - {apiGroups: [""], resources: [configmaps], verbs: [get]}
+        - {apiGroups: [""], resources: [events], verbs: [watch]}
         - {apiGroups: [apps], resources: [statefulsets], verbs: [get, patch]}
         - {apiGroups: [""], resourceNames: [stored-data], resources: [configmaps], verbs: [patch]}
         - {apiGroups: [""], resources: [pods], verbs: [patch]}

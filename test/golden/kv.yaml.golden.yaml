@@ -1,5 +1,6 @@
 experiment:
   actions: []
+  card: {add: [rolling-restart, stop-all, evict]}
   faults: [{at: 15000, kind: kill, target: {count: 1, role: leader}}]
   name: kv
   network:
@@ -199,6 +200,7 @@ graph:
         - {apiGroups: [""], resources: [pods/exec], verbs: [create, get]}
         - {apiGroups: [""], resources: [pods/resize], verbs: [patch]}
         - {apiGroups: [""], resources: [configmaps], verbs: [get]}
+        - {apiGroups: [""], resources: [events], verbs: [watch]}
         - {apiGroups: [apps], resourceNames: [kv], resources: [statefulsets/scale], verbs: [get, patch]}
         - {apiGroups: [""], resourceNames: [kv-config], resources: [configmaps], verbs: [patch]}
         - {apiGroups: [""], resources: [pods/log], verbs: [get]}

@@ -1,5 +1,6 @@
 experiment:
   actions: []
+  card: {add: [rolling-restart, stop-all, evict]}
   faults: [{at: 5000, for: 6000, kind: partition, links: {isolate: {ordinals: [2]}}}]
   name: litecoin
   network:
@@ -135,6 +136,22 @@ graph:
       metadata: {labels: {owner: simulation litecoin litecoin}, name: stored-data, namespace: orrery-litecoin}
   - {orrery:components:Simulation$orrery:observability:Observability::observability: {}}
   - {orrery:components:Simulation$orrery:custom:CustomNetwork::network: {}}
+  - orrery:custom:CustomNetwork$kubernetes:networking.k8s.io/v1:NetworkPolicy::network-traffic:
+      metadata: {labels: {owner: network litecoin custom}, namespace: orrery-litecoin}
+      spec:
+        egress:
+          - {ports: [{port: 53, protocol: UDP}, {port: 53, protocol: TCP}]}
+          - ports: [{port: 19443, protocol: TCP}, {port: 19444, protocol: TCP}]
+            to: [{podSelector: {matchLabels: {app.kubernetes.io/instance: litecoin, app.kubernetes.io/name: custom}}}]
+        ingress:
+          - from:
+              - {podSelector: {matchLabels: {app.kubernetes.io/instance: litecoin, app.kubernetes.io/name: custom}}}
+              - {podSelector: {matchLabels: {app.kubernetes.io/instance: litecoin, app.kubernetes.io/name: driver}}}
+              - {podSelector: {matchLabels: {app.kubernetes.io/instance: litecoin, app.kubernetes.io/name: conductor}}}
+              - {ipBlock: {cidr: 198.19.128.0/17}}
+            ports: [{port: 19443, protocol: TCP}, {port: 19444, protocol: TCP}]
+        podSelector: {matchLabels: {app.kubernetes.io/instance: litecoin, app.kubernetes.io/name: custom}}
+        policyTypes: [Ingress, Egress]
   - orrery:custom:CustomNetwork$kubernetes:core/v1:ConfigMap::network-member-files:
       data:
         file-0: |
@@ -410,22 +427,6 @@ graph:
         maxUnavailable: 1
         selector: {matchLabels: {app.kubernetes.io/instance: litecoin, app.kubernetes.io/name: custom, orrery.dev/group: member}}
   - orrery:custom:CustomNetwork$kubernetes:core/v1:ConfigMap::network-started: {data: {started: ""}, metadata: {labels: {owner: network litecoin custom}, name: members-started, namespace: orrery-litecoin}}
-  - orrery:custom:CustomNetwork$kubernetes:networking.k8s.io/v1:NetworkPolicy::network-traffic:
-      metadata: {labels: {owner: network litecoin custom}, namespace: orrery-litecoin}
-      spec:
-        egress:
-          - {ports: [{port: 53, protocol: UDP}, {port: 53, protocol: TCP}]}
-          - ports: [{port: 19443, protocol: TCP}, {port: 19444, protocol: TCP}]
-            to: [{podSelector: {matchLabels: {app.kubernetes.io/instance: litecoin, app.kubernetes.io/name: custom}}}]
-        ingress:
-          - from:
-              - {podSelector: {matchLabels: {app.kubernetes.io/instance: litecoin, app.kubernetes.io/name: custom}}}
-              - {podSelector: {matchLabels: {app.kubernetes.io/instance: litecoin, app.kubernetes.io/name: driver}}}
-              - {podSelector: {matchLabels: {app.kubernetes.io/instance: litecoin, app.kubernetes.io/name: conductor}}}
-              - {ipBlock: {cidr: 198.19.128.0/17}}
-            ports: [{port: 19443, protocol: TCP}, {port: 19444, protocol: TCP}]
-        podSelector: {matchLabels: {app.kubernetes.io/instance: litecoin, app.kubernetes.io/name: custom}}
-        policyTypes: [Ingress, Egress]
   - {orrery:components:Simulation$orrery:workload:Conductor::conductor: {}}
   - orrery:workload:Conductor$kubernetes:core/v1:Secret::conductor-key:
       (secret): [stringData]
@@ -441,6 +442,7 @@ graph:
         - {apiGroups: [""], resources: [pods/exec], verbs: [create, get]}
         - {apiGroups: [""], resources: [pods/resize], verbs: [patch]}
         - {apiGroups: [""], resources: [configmaps], verbs: [get]}
+        - {apiGroups: [""], resources: [events], verbs: [watch]}
         - {apiGroups: [""], resources: [pods/log], verbs: [get]}
   - orrery:workload:Conductor$kubernetes:rbac.authorization.k8s.io/v1:RoleBinding::conductor-binding:
       metadata: {labels: {owner: conductor litecoin conductor}, name: conductor, namespace: orrery-litecoin}

@@ -1,5 +1,6 @@
 experiment:
   actions: []
+  card: {add: [rolling-restart, stop-all, evict]}
   faults: [{at: 20000, for: 10000, kind: partition, links: {isolate: {share: 0.3}}}]
   name: mesh
   network: {cpu: 0.01, degree: 4, graph: random, memory: 33554432, nodeSelectorTerms: [], peers: 20, system: mesh}
@@ -186,6 +187,7 @@ graph:
         - {apiGroups: [""], resources: [pods/exec], verbs: [create, get]}
         - {apiGroups: [""], resources: [pods/resize], verbs: [patch]}
         - {apiGroups: [""], resources: [configmaps], verbs: [get]}
+        - {apiGroups: [""], resources: [events], verbs: [watch]}
         - {apiGroups: [""], resources: [pods/log], verbs: [get]}
   - orrery:workload:Conductor$kubernetes:rbac.authorization.k8s.io/v1:RoleBinding::conductor-binding:
       metadata: {labels: {owner: conductor mesh conductor}, name: conductor, namespace: orrery-mesh}

@@ -1,5 +1,6 @@
 experiment:
   actions: []
+  card: {add: [rolling-restart, stop-all, evict]}
   faults:
     - {at: 3000, for: 5000, kind: kill, target: {ordinals: [3]}}
     - {at: 25000, for: 6000, kind: partition, links: {between: [{ordinals: [0, 1]}, {ordinals: [2, 3]}]}}
@@ -53,6 +54,22 @@ graph:
   - {orrery:components:Simulation$orrery:observability:Observability::observability: {}}
   - orrery:components:Simulation$kubernetes:core/v1:ConfigMap::simulation-holds: {metadata: {labels: {owner: simulation neo neo}, name: orrery-hold, namespace: orrery-neo}}
   - {orrery:components:Simulation$orrery:custom:CustomNetwork::network: {}}
+  - orrery:custom:CustomNetwork$kubernetes:networking.k8s.io/v1:NetworkPolicy::network-traffic:
+      metadata: {labels: {owner: network neo custom}, namespace: orrery-neo}
+      spec:
+        egress:
+          - {ports: [{port: 53, protocol: UDP}, {port: 53, protocol: TCP}]}
+          - ports: [{port: 30333, protocol: TCP}, {port: 20333, protocol: TCP}]
+            to: [{podSelector: {matchLabels: {app.kubernetes.io/instance: neo, app.kubernetes.io/name: custom}}}]
+        ingress:
+          - from:
+              - {podSelector: {matchLabels: {app.kubernetes.io/instance: neo, app.kubernetes.io/name: custom}}}
+              - {podSelector: {matchLabels: {app.kubernetes.io/instance: neo, app.kubernetes.io/name: driver}}}
+              - {podSelector: {matchLabels: {app.kubernetes.io/instance: neo, app.kubernetes.io/name: conductor}}}
+              - {ipBlock: {cidr: 198.19.128.0/17}}
+            ports: [{port: 30333, protocol: TCP}, {port: 20333, protocol: TCP}]
+        podSelector: {matchLabels: {app.kubernetes.io/instance: neo, app.kubernetes.io/name: custom}}
+        policyTypes: [Ingress, Egress]
   - orrery:custom:CustomNetwork$kubernetes:core/v1:ServiceAccount::network-setup-account: {automountServiceAccountToken: false, metadata: {labels: {owner: setup neo setup}, name: setup, namespace: orrery-neo}}
   - orrery:custom:CustomNetwork$kubernetes:rbac.authorization.k8s.io/v1:Role::network-setup-role:
       metadata: {labels: {owner: setup neo setup}, name: setup, namespace: orrery-neo}
@@ -264,22 +281,6 @@ graph:
         maxUnavailable: 1
         selector: {matchLabels: {app.kubernetes.io/instance: neo, app.kubernetes.io/name: custom, orrery.dev/group: member}}
   - orrery:custom:CustomNetwork$kubernetes:core/v1:ConfigMap::network-started: {data: {started: ""}, metadata: {labels: {owner: network neo custom}, name: members-started, namespace: orrery-neo}}
-  - orrery:custom:CustomNetwork$kubernetes:networking.k8s.io/v1:NetworkPolicy::network-traffic:
-      metadata: {labels: {owner: network neo custom}, namespace: orrery-neo}
-      spec:
-        egress:
-          - {ports: [{port: 53, protocol: UDP}, {port: 53, protocol: TCP}]}
-          - ports: [{port: 30333, protocol: TCP}, {port: 20333, protocol: TCP}]
-            to: [{podSelector: {matchLabels: {app.kubernetes.io/instance: neo, app.kubernetes.io/name: custom}}}]
-        ingress:
-          - from:
-              - {podSelector: {matchLabels: {app.kubernetes.io/instance: neo, app.kubernetes.io/name: custom}}}
-              - {podSelector: {matchLabels: {app.kubernetes.io/instance: neo, app.kubernetes.io/name: driver}}}
-              - {podSelector: {matchLabels: {app.kubernetes.io/instance: neo, app.kubernetes.io/name: conductor}}}
-              - {ipBlock: {cidr: 198.19.128.0/17}}
-            ports: [{port: 30333, protocol: TCP}, {port: 20333, protocol: TCP}]
-        podSelector: {matchLabels: {app.kubernetes.io/instance: neo, app.kubernetes.io/name: custom}}
-        policyTypes: [Ingress, Egress]
   - {orrery:components:Simulation$orrery:workload:Conductor::conductor: {}}
   - orrery:workload:Conductor$kubernetes:core/v1:Secret::conductor-key:
       (secret): [stringData]
@@ -293,6 +294,7 @@ graph:
         - {apiGroups: [""], resources: [pods/exec], verbs: [create, get]}
         - {apiGroups: [""], resources: [pods/resize], verbs: [patch]}
         - {apiGroups: [""], resources: [configmaps], verbs: [get]}
+        - {apiGroups: [""], resources: [events], verbs: [watch]}
         - {apiGroups: [""], resourceNames: [orrery-hold], resources: [configmaps], verbs: [patch]}
         - {apiGroups: [""], resources: [pods/log], verbs: [get]}
   - orrery:workload:Conductor$kubernetes:rbac.authorization.k8s.io/v1:RoleBinding::conductor-binding:

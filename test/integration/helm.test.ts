@@ -51,6 +51,8 @@ test.for([
   [{ "network.deploy[0].values": "[missing.yaml]" }, /cannot be rendered: ENOENT.*missing\.yaml/],
   [{ "actions[0].upgrade.set.replicas": "5" }, /would change the pods from 4 of net to 5 of net/],
   [{ "actions[0].upgrade.members": "2" }, /the chart carries out its own upgrade/],
+  [{ "actions[0].upgrade.release": "other" }, /must name one Helm release/],
+  [{ actions: "[{at: 20s, upgrade: {}}, {at: 60s, upgrade: {}}]" }, /upgrades each release at most once/],
 ] as const)("refuses %j", async ([changes, message]) => {
   await expect(loadExperiment(await copyExampleChart(), changes)).rejects.toThrow(message);
 });

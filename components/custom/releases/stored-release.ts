@@ -1,8 +1,8 @@
 /** Renders a release for a deployment. The result is stored, so that generated values stay the same until the release changes. */
 import { hash } from "node:crypto";
 import { asStored, type ChartObject, hookEventsOf, isHook, isInstallHook } from "../../../schema/charts/objects.ts";
+import type { Release } from "../../../schema/charts/releases.ts";
 import { renderRelease, sourceWithDigest } from "../../../schema/charts/render.ts";
-import type { Release } from "../../../schema/charts/sections.ts";
 import { selectObjects } from "../../../schema/charts/select-objects.ts";
 import { fileInputError, messageOf } from "../../../schema/errors.ts";
 import { secretInputPrefix } from "../../../schema/files/pending-values.ts";

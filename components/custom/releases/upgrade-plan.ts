@@ -11,7 +11,7 @@ import {
   objectId,
   withPodAnnotation,
 } from "../../../schema/charts/objects.ts";
-import type { Release } from "../../../schema/charts/sections.ts";
+import type { Release } from "../../../schema/charts/releases.ts";
 import { type PlannedChartUpgrade, pack, type UpgradeStep } from "../../../schema/charts/upgrade-steps.ts";
 import { changesRelease, upgradedReleases, upgradeKeyOf } from "../../../schema/charts/upgrades.ts";
 import type { ExperimentOf } from "../../../schema/experiment.ts";

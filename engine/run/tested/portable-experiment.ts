@@ -1,7 +1,7 @@
 /** Describes an experiment in a way that is the same in every checkout. */
 
 import { dirname, relative } from "node:path";
-import type { Release } from "../../../schema/charts/sections.ts";
+import type { Release } from "../../../schema/charts/releases.ts";
 import type { Experiment } from "../../../schema/experiment.ts";
 import { mapLeaves } from "../../../schema/files/pending-values.ts";
 import { isGoFolder } from "../../../schema/images/assembled-image.ts";

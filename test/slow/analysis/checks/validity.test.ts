@@ -50,7 +50,7 @@ const checkTexts: Readonly<Record<string, Readonly<Record<string, string>>>> = {
 
 test("every validity check has a passing case and a failing or warning case", () => {
   const known = [...[...executionChecks, ...dataChecks].map(([name]) => name), ...Object.keys(checkerTexts)];
-  const ofCheckers = ["chain", "state", "service-recovery", "history-replay", "saved-data"];
+  const ofCheckers = ["chain", "state", "service-recovery", "history-replay", "saved-data", "planned-restarts"];
   const testedElsewhere = ["expressions", "log-lines", "hidden-restarts", ...ofCheckers];
   expect([...cases.map((one) => one.check), ...testedElsewhere].sort()).toEqual(known.sort());
   expect(cases.filter((one) => one.passes.length === 0 || one.fails.length + one.warns.length === 0)).toEqual([]);

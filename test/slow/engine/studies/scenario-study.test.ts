@@ -64,7 +64,7 @@ describe("a report card", () => {
 
   test("passes on one network if every scenario passes", async () => {
     const { record, redeployed } = await simulate(cometbft, () => undefined);
-    expect([studyOutcome(record), studyHeadline(record), redeployed]).toEqual(["pass", "12 passed, 0 failed.", []]);
+    expect([studyOutcome(record), studyHeadline(record), redeployed]).toEqual(["pass", "15 passed, 0 failed.", []]);
     expect(isStudyComplete(cometbft, record)).toBe(true);
   });
 
@@ -72,7 +72,7 @@ describe("a report card", () => {
     const study = await check("cometbft", {}, { skip: ["wipe"] });
     const { record, redeployed, stepOf } = await simulate(study, (name) => (name === "split" ? failed : undefined));
     expect(redeployed).toEqual(["clock-skew"]);
-    expect(studyText(record)).toContain("FAIL: 10 passed, 1 failed. Failed: split. Skipped: wipe.");
+    expect(studyText(record)).toContain("FAIL: 13 passed, 1 failed. Failed: split. Skipped: wipe.");
     expect(studyText(record)).toMatch(/✕ fail +split +The network splits/);
     expect(renderStudyMarkdown(record)).toMatch(/\| split \| ❌ fail \|.*\| Members &lt;forked&gt;\. \|/);
     expect(renderStudy(record)).toContain(`${stepOf("split")?.run}/report.html">split</a>`);
@@ -109,7 +109,7 @@ describe("a report card", () => {
     const wipes = steps.filter(({ settings }) => settings.scenario === "wipe");
     expect(wipes.map(({ loaded }) => loaded.experiment.workload.phases.measure)).toEqual([30_000, 55_000, 80_000]);
     expect(redeployed).toEqual(["wipe", "wipe", "late-start", "split"]);
-    expect([studyOutcome(record), studyHeadline(record)]).toEqual(["invalid", "11 passed, 0 failed. Invalid: wipe."]);
+    expect([studyOutcome(record), studyHeadline(record)]).toEqual(["invalid", "14 passed, 0 failed. Invalid: wipe."]);
   });
 
   test("is inconclusive until it is complete, and resumes on a new network after an interruption", async () => {
@@ -121,7 +121,7 @@ describe("a report card", () => {
     expect(reportCardSuite(killed.record).cases.at(-1)?.outcome).toBe("failed");
     expect((await simulate(cometbft, () => undefined, killed.record, 1_000)).steps).toEqual([]);
     const resumed = await simulate(cometbft, () => undefined, killed.record);
-    expect([resumed.steps.length, resumed.redeployed, studyOutcome(resumed.record)]).toEqual([6, ["split"], "pass"]);
+    expect([resumed.steps.length, resumed.redeployed, studyOutcome(resumed.record)]).toEqual([9, ["split"], "pass"]);
   });
 
   test("repeats no-fault within a budget only if a scenario can follow it", async () => {

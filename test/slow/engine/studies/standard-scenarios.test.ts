@@ -19,7 +19,7 @@ const cometbft = await check("cometbft");
 describe("the standard scenarios", () => {
   test("share one deployment, and replace the faults of the experiment", () => {
     expect(new Set(cometbft.points.map(({ loaded }) => deploymentKeyOf(loaded))).size).toBe(1);
-    expect(cometbft.points.map(({ loaded }) => loaded.experiment.faults.length)).toEqual([0, ...Array(11).fill(1)]);
+    expect(cometbft.points.map(({ loaded }) => loaded.experiment.faults.length)).toEqual([0, ...Array(14).fill(1)]);
   });
 
   test("omit the partitions if both sides can extend a chain that counts confirmations", async () => {
@@ -32,7 +32,7 @@ describe("the standard scenarios", () => {
       metricsOf(cometbft, `${settings.scenario}`).includes("finality_gap"),
     );
     expect(bounded.map(({ settings }) => settings.scenario).join()).toBe(
-      "restart-one,wipe,late-start,long-downtime,slow-links,minority-partition,clock-skew",
+      "restart-one,wipe,late-start,long-downtime,slow-links,minority-partition,clock-skew,evict,rolling-restart",
     );
     const { faults, objectives } = experimentOf(cometbft, "minority-partition");
     expect(objectives.find(({ metric }) => metric === "finality_gap")?.max).toBeLessThan(Object(faults[0]).for);
@@ -56,13 +56,14 @@ describe("the standard scenarios", () => {
 
   test("skip what no network of that shape survives, and expect no progress without a quorum", async () => {
     const three = await check("cometbft", { "network.replicas": "3", faults: "[]" });
-    expect(skippedIn(three)).toEqual(["wipe", "late-start"]);
+    expect(skippedIn(three)).toEqual(["wipe", "late-start", "evict"]);
     expect(metricsOf(three, "long-downtime")).not.toContain("finality_gap");
     expect(skippedIn(await check("mesh"))).toEqual([
       "wipe",
       "clock-skew",
       "quorum-loss",
       "restart-all",
+      "stop-all",
       "power-failure",
     ]);
   });

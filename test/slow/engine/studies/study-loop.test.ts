@@ -60,8 +60,8 @@ describe("a report card", () => {
   test.each([1, 3, 12, 32])("runs each row once with %i slots, and fails the same rows", async (slots) => {
     const behavior = (name?: string) => (name === "wipe" || name === "split") && ({ verdict: "fail" } as const);
     const { record, rows, mostAtOnce } = await simulate(card, slots, { behavior });
-    expect(studyHeadline(record)).toBe("10 passed, 2 failed. Failed: wipe, split.");
-    expect([rows.length, mostAtOnce]).toEqual([11, Math.min(slots, 11)]);
+    expect(studyHeadline(record)).toBe("13 passed, 2 failed. Failed: wipe, split.");
+    expect([rows.length, mostAtOnce]).toEqual([14, Math.min(slots, 14)]);
   });
 
   test("runs no fault if the network fails without one", async () => {
@@ -85,7 +85,7 @@ describe("a report card", () => {
     const { saved } = await simulate(card, 4);
     for (const from of saved.filter((_, index) => index % 4 === slots % 4)) {
       const { record, rows } = await simulate(card, slots, { from });
-      expect([studyOutcome(record), rows.length, isStudyComplete(card, record)]).toEqual(["pass", 11, true]);
+      expect([studyOutcome(record), rows.length, isStudyComplete(card, record)]).toEqual(["pass", 14, true]);
     }
   });
 
@@ -99,7 +99,7 @@ describe("a report card", () => {
 test("the estimate of the remaining time learns from the finished runs", async () => {
   const lastEstimate = async (tookMs: number) => {
     const { lines } = await simulate(card, 1, { behavior: () => ({ tookMs }) });
-    return lines.find((line) => line.startsWith("run 12,"));
+    return lines.find((line) => line.startsWith("run 15,"));
   };
   expect(await lastEstimate(0)).toContain("1 scenario and about 30 s left");
   expect(await lastEstimate(600_000)).toContain("1 scenario and about 9 min");

@@ -84,7 +84,10 @@ describe("inputs", () => {
     [{}, /either `file` or `experiment`/],
     [{ file, replica: 7 } as NetworkInputs, /^chain replica: there is no such argument.*replicas/],
     [{ file, replicas: 0 }, /network\.replicas/],
-    [{ file, set: { "network.cpu": pulumi.secret("50m") } }, /only a variable or an image .* can be a secret/],
+    [
+      { file, set: { "network.cpu": pulumi.secret("50m") } },
+      /only a variable, an image or a chart value .* can be a secret/,
+    ],
   ])("invalid arguments are refused with their reason (%#)", async (args, reason) => {
     await expect(preview(() => new Network("chain", args))).rejects.toThrow(reason);
   });

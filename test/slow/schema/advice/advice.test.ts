@@ -91,7 +91,7 @@ describe("applying the suggested fix resolves the problem", () => {
 });
 
 describe("every error message in schema/", () => {
-  /** Errors about file syntax, overrides, studies, a project's presets, deployed or saved networks, and a connector's answers have separate tests. */
+  /** Errors about file syntax, overrides, studies, a project's presets, charts, deployed or saved networks, and a connector's answers have separate tests. */
   const testedElsewhere = [
     "load.ts",
     "overrides.ts",
@@ -106,6 +106,7 @@ describe("every error message in schema/", () => {
     "experiment-sources.ts",
     "schema/study/",
     "schema/saved/",
+    "schema/charts/",
     "connector-protocol.ts",
   ];
 

@@ -86,9 +86,28 @@ describe("refuses", () => {
   test.for([
     [{ twins: { of: [0] } }, /a twin needs the keys of its member/],
     [{ command: ["node"] }, /the releases in `deploy` describe the pods/],
+    [{ members: ["nod"] }, /nod is no StatefulSet of the releases/],
+    [{ groups: { seed: {} } }, /a group is a StatefulSet that is not in `members`/],
+    [{ deploy: [{ manifests: "./missing" }] }, /the release net cannot be rendered/],
+    [{ deploy: [{ manifests: "a", kustomize: "b" }] }, /a release has one of/],
+    [{ deploy: [{ manifests: "a", set: {} }] }, /only a Helm chart has/],
+    [{ deploy: [{ manifests: "a" }, { manifests: "b" }] }, /each release needs its own `name`/],
+    [{ deploy: [{ manifests: "a", omit: ["a/b/c"] }] }, /an entry is a kind/],
+    [{ deploy: [{ helm: "oci://registry.example/node" }] }, /needs `version`/],
+    [{ deploy: [{ helm: "oci://registry.example/node", version: "^1" }] }, /a version is exact/],
+    [{ deploy: undefined, image: "node:1", members: ["node"] }, /only to a network with `deploy`/],
     [{ images: { "team/nod": "other:1" } }, /no container runs team\/nod/],
   ] as const)("%j", async ([network, message]) => {
     await expect(load([statefulSet("node")], network)).rejects.toThrow(message);
+  });
+
+  test("releases without a StatefulSet", async () => {
+    await expect(load([object("ConfigMap")])).rejects.toThrow(/no StatefulSet with a pod/);
+  });
+
+  test("an upgrade without a Helm release", async () => {
+    const actions = [{ at: "5s", upgrade: { set: { tag: 2 } } }];
+    await expect(load([statefulSet("node")], {}, { actions })).rejects.toThrow(/Helm release/);
   });
 
   test("a rolling restart that Kubernetes would not carry out", async () => {
