@@ -71,6 +71,8 @@ describe("the suites of .ci/run", () => {
     ...independent,
     "first",
     "faults",
+    "planned-restarts",
+    "charts",
     "chain",
     "quorum",
     "ceramic",

@@ -90,7 +90,7 @@ class Cluster {
         return { output: "released" };
       }
       this.#enter("stopped");
-      if (command !== crashCommand) {
+      if (command.command.at(-1) !== crashCommand.command.at(-1)) {
         while (this.state === "stopped") await sleep(5);
         return { output: "", failure: "exit code 137" };
       }
