@@ -122,7 +122,9 @@ export class ApiServer {
         signal: signal ?? AbortSignal.timeout(requestTimeoutMs),
         headers: { authorization, accept: "application/json", ...options.headers },
       });
-      const pauseMs = answer.statusCode === 429 ? 1000 * (Number(answer.headers["retry-after"]) || 1) : 0;
+      // A disruption budget also refuses an eviction with 429, and the caller needs that answer.
+      const isThrottled = answer.statusCode === 429 && !path.endsWith("/eviction");
+      const pauseMs = isThrottled ? 1000 * (Number(answer.headers["retry-after"]) || 1) : 0;
       const shouldRetry = pauseMs > 0 || (answer.statusCode === 401 && authorization !== (await this.#authorization()));
       if (!shouldRetry || performance.now() + pauseMs > endMs) return answer;
       await answer.body.dump();
