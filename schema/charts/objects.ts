@@ -116,6 +116,9 @@ export function parseObjects(text: string): ChartObject[] {
       const { apiVersion, kind, metadata } = Object(item);
       if ([apiVersion, kind, metadata?.name].some((field) => typeof field !== "string"))
         throw new Error(`an object lacks apiVersion, kind or metadata.name: ${JSON.stringify(item).slice(0, 100)}`);
+      const replicas = kind === "StatefulSet" ? (Object(item).spec?.replicas ?? 1) : 1;
+      if (!Number.isInteger(replicas))
+        throw new Error(`StatefulSet ${metadata.name} has ${JSON.stringify(replicas)} as its number of replicas`);
       return normalized(item) as ChartObject;
     });
   });

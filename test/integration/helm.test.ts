@@ -47,7 +47,7 @@ test("the card of a chart has an upgrade with unchanged values", async () => {
 });
 
 test.for([
-  [{ "network.deploy[0].set.replicas": "[1]", "network.deploy[0].set.resources": "x" }, /no StatefulSet with a pod/],
+  [{ "network.deploy[0].set.replicas": "[1]" }, /StatefulSet net has \[1\] as its number of replicas/],
   [{ "network.deploy[0].values": "[missing.yaml]" }, /cannot be rendered: ENOENT.*missing\.yaml/],
   [{ "actions[0].upgrade.set.replicas": "5" }, /would change the pods from 4 of net to 5 of net/],
   [{ "actions[0].upgrade.members": "2" }, /the chart carries out its own upgrade/],
