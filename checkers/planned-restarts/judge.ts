@@ -141,7 +141,7 @@ function judgeProgress(run: AnalyzedRun, rollouts: readonly FaultEvidence[]): Fi
 /** Halts are measured only in the measure phase. */
 function whyProgressIsUnknown(run: AnalyzedRun, rollouts: readonly FaultEvidence[], hasSharedHalt: boolean) {
   const late = rollouts.find((fault) => (endOfFault(fault) ?? never) > run.measureFromMs + run.spec.phases.measureMs);
-  if (late !== undefined) return `${faultName(late)} did not end within the measure phase`;
+  if (late !== undefined) return `${faultName(late)} did not end within \`workload.phases.measure\``;
   if (hasSharedHalt) return "the network halted, but another fault may have caused that";
   const idle = rollouts.find((fault) => {
     const { operations = 0, failed = 0 } = run.effects[run.faults.indexOf(fault)] ?? {};
