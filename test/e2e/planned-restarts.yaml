@@ -23,12 +23,12 @@ network:
 workload:
   operations: { put: 1, get: 1 }
   arrival: { rate: 10/s }
-  phases: { warmup: 2s, measure: 42s }
+  phases: { warmup: 2s, measure: 72s }
   parameters: { keys: 1000 }
 faults:
   - { at: 3s, kind: evict, target: { ordinals: [0, 1] } }
-  - { at: 13s, kind: rolling-restart }
-  - { at: 30s, kind: stop, for: 2s, target: { role: leader } }
+  - { at: 28s, kind: rolling-restart }
+  - { at: 60s, kind: stop, for: 2s, target: { role: leader } }
 objectives:
   - { metric: forced_stops, max: 0 }
   - { metric: rollout_halt, max: 0s }
