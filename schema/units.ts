@@ -138,6 +138,10 @@ export function formatBytes(bytes: number): string {
 /** Parses the output of {@link formatBytes} to bytes. */
 export const parseBytes = (text: string): number => parseQuantity(size, text) ?? Number(text);
 
+/** Parses a Kubernetes CPU quantity such as `"250m"` to cores. */
+export const parseCores = (text: string): number =>
+  text.endsWith("m") ? Number(text.slice(0, -1)) / 1000 : Number(text);
+
 /** Formats cores as a Kubernetes quantity in millicores. */
 export function formatCpu(cores: number): string {
   return `${Math.round(cores * 1000)}m`;

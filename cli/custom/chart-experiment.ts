@@ -4,7 +4,7 @@ import { basename, join, resolve } from "node:path";
 import { yamlText } from "../../schema/advice/format-fix.ts";
 import { describeReleases } from "../../schema/charts/describe.ts";
 import type { Release } from "../../schema/charts/releases.ts";
-import type { RenderedSet } from "../../schema/charts/sections.ts";
+import { type RenderedSet, repositoryOf } from "../../schema/charts/sections.ts";
 import { InputError } from "../../schema/errors.ts";
 
 /** Marks what the user must complete. */
@@ -85,9 +85,7 @@ export function draftExperiment(release: Release): { readonly name: string; read
       ? [`members: ${yamlText(members.map((set) => set.name))} # the other StatefulSets are groups`]
       : []),
     "# images: # replacements, for example to test a build of your own",
-    ...[...new Set(rendered.images.map((image) => image.replace(/@.*/, "").replace(/:[^/]*$/, "")))].map(
-      (repository) => `#   ${repository}: { build: ./folder }`,
-    ),
+    ...[...new Set(rendered.images.map(repositoryOf))].map((repository) => `#   ${repository}: { build: ./folder }`),
     ports.length === 0
       ? `# ports: ${draftMark} the port that receives the requests, as { http: 8080 }`
       : `ports: ${yamlText(Object.fromEntries(ports))} # the first one receives the requests`,

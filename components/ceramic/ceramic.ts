@@ -1,5 +1,6 @@
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
+import { groupLabel } from "../../schema/network/member-pods.ts";
 import { withChosenIpfs } from "../../schema/systems/ceramic-network.ts";
 import { formatBytes } from "../../schema/units.ts";
 import { groupKey } from "../kubernetes/identity.ts";
@@ -122,7 +123,7 @@ interface GroupParts {
  * groups.
  */
 const groupProgramOf = ({ peers }: CeramicScope, group: CeramicPeerGroup): Program =>
-  peers.only({ "orrery.dev/group": group.name });
+  peers.only({ [groupLabel]: group.name });
 
 function createGroup(scope: CeramicScope, group: CeramicPeerGroup, parts: GroupParts): k8s.apps.v1.StatefulSet {
   const { args } = scope;

@@ -3,7 +3,7 @@ import type { ValidationFinding } from "../advice/fixes.ts";
 import { messageOf } from "../errors.ts";
 import { stringifyExactJson } from "../files/exact-numbers.ts";
 import { secretInputPrefix } from "../files/pending-values.ts";
-import { parseBytes } from "../units.ts";
+import { parseBytes, parseCores } from "../units.ts";
 import { type ChartObject, containersOfObject, hasPods, isHook, objectId } from "./objects.ts";
 import type { Release } from "./releases.ts";
 import { type ReleaseSource, readRelease, renderRelease } from "./render.ts";
@@ -88,10 +88,11 @@ function describeSet({ metadata, spec = {} }: ChartObject): RenderedSet {
   return {
     name: metadata.name,
     replicas: spec.replicas ?? 1,
-    containers: containers.map(({ name, image = "", resources }) => {
-      const limit = resources?.limits?.cpu ?? "0";
-      return { name, image, cpuLimit: Number.parseFloat(limit) / (limit.endsWith("m") ? 1000 : 1) };
-    }),
+    containers: containers.map(({ name, image = "", resources }) => ({
+      name,
+      image,
+      cpuLimit: parseCores(resources?.limits?.cpu ?? "0"),
+    })),
     claims: (spec.volumeClaimTemplates ?? []).map(({ metadata: { name }, spec: claim }) => ({
       name,
       bytes: parseBytes(claim?.resources?.requests?.storage ?? "0"),

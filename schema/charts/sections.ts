@@ -71,9 +71,12 @@ export const chartFields = {
   }),
 };
 
+/** Returns an image reference as it is written, without its tag and its digest. */
+export const repositoryOf = (reference: string): string => reference.replace(/@.*/, "").replace(/:[^/]*$/, "");
+
 /** Returns the key of `images` that applies to a reference: the reference itself, or the longest end of its repository. */
 export function imageKeyOf(reference: string, keys: readonly string[]): string | undefined {
-  const repository = `/${reference.replace(/@.*/, "").replace(/:[^/]*$/, "")}`;
+  const repository = `/${repositoryOf(reference)}`;
   const ends = keys.filter((key) => repository.endsWith(`/${key}`)).sort((one, other) => other.length - one.length);
   return keys.includes(reference) ? reference : ends[0];
 }

@@ -11,7 +11,7 @@ export const releaseNetworkLabel = "orrery.dev/network";
 export const releasePodLabel = "orrery.dev/from-release";
 /** The label of the pods of a StatefulSet whose policy is OrderedReady. */
 export const orderedLabel = "orrery.dev/ordered";
-/** The label with the group of a custom network's pod. */
+/** The label with the group of a network's pod. */
 export const groupLabel = "orrery.dev/group";
 
 /** Returns true for the pods, StatefulSets and Deployments of a network. */
@@ -22,6 +22,11 @@ export const isOfNetwork = ({
 }): boolean =>
   metadata?.labels?.["app.kubernetes.io/component"] === networkComponent ||
   releaseNetworkLabel in Object(metadata?.labels);
+
+/** Returns the name of the StatefulSet that has a pod with this name. */
+export const statefulSetOf = (pod: string): string => pod.replace(/-\d+$/, "");
+/** Returns the ordinal of a pod within its StatefulSet, or NaN if its name has none. */
+export const ordinalInSet = (pod: string): number => Number(/-(\d+)$/.exec(pod)?.[1]);
 
 /** The largest number of members of a custom, dht or mesh network. */
 export const maxMemberPods = 1_000;

@@ -31,6 +31,7 @@ import {
   neededSecretsIn,
   podPortsOf,
 } from "./custom-containers.ts";
+import { missingVolumeProblems } from "./custom-fault-problems.ts";
 import { connectorUdpPorts, groupProblems, groupRequestsIn, podGroupsOf, readDestinationsOf } from "./custom-groups.ts";
 import { exposedPortProblems } from "./custom-ingress.ts";
 import { customLayout } from "./custom-layout.ts";
@@ -304,19 +305,6 @@ export const custom = defineSystem({
   loadProblems: ({ chain }, load) => accountProblems(chain, load),
   warnings: (section) => [...containerWarnings(section), ...roundingWarnings(section)],
 });
-
-const missingVolumeProblems = (
-  { deploy }: Section,
-  faults: readonly { readonly kind: string; readonly sparesMembers?: boolean }[],
-): ValidationFinding[] =>
-  faults.flatMap(({ kind, sparesMembers }, index) => {
-    if (sparesMembers || !volumeFaultKinds.some((one) => one === kind)) return [];
-    const addition = deploy
-      ? "Enable a volume claim template in the release."
-      : { "network.volume": { path: "/data" } };
-    const fix = kind === "wipe" ? { [`faults[${index}].kind`]: "kill" } : addition;
-    return { path: `faults[${index}]`, rule: "the members have no volume.", fix };
-  });
 
 /** The CEL library's own `bytes.json()` uses `JSON.parse`, and cannot be replaced. */
 const roundingWarnings = (section: Section): ValidationFinding[] =>

@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { type FaultEvidence, holdName, linkProbesContainer, podShell } from "../../schema/run/spec.ts";
+import { parseCores } from "../../schema/units.ts";
 
 /** The parts of a pod's state that the conductor uses. */
 export interface Pod {
@@ -257,19 +258,19 @@ export function podOf(pod: PodObject): Pod {
     claims: (spec.volumes ?? []).flatMap(({ persistentVolumeClaim: claim }) => claim?.claimName ?? []),
     cpu: spec.containers.filter(isMemberContainer).map(({ name: container, resources }) => ({
       container,
-      request: parseCores(resources?.requests?.cpu),
-      limit: parseCores(resources?.limits?.cpu),
+      request: coresOf(resources?.requests?.cpu),
+      limit: coresOf(resources?.limits?.cpu),
     })),
     appliedCpu: new Map(
-      containers.map(({ name: one, resources }) => [one, parseCores(resources?.limits?.cpu) ?? Infinity]),
+      containers.map(({ name: one, resources }) => [one, coresOf(resources?.limits?.cpu) ?? Infinity]),
     ),
   };
 }
 
 /** Converts a Kubernetes CPU quantity to cores. Returns null for undefined. */
-function parseCores(quantity: string | undefined): number | null {
+function coresOf(quantity: string | undefined): number | null {
   if (quantity === undefined) return null;
-  return quantity.endsWith("m") ? Number(quantity.slice(0, -1)) / 1000 : Number(quantity);
+  return parseCores(quantity);
 }
 
 export function hasStopHook(spec: PodObject["spec"]): boolean {

@@ -1,7 +1,8 @@
 /** The one definition of the start of a run, of the end of its faults, and of its end. Times are Unix milliseconds. */
+
 import { faultTraits, memberFaultKinds } from "../../../schema/faults/faults.ts";
 import { hasAffectedLinks } from "../../../schema/links/link-set.ts";
-import { isReadyPod, type PodRecord } from "../../../schema/network/member-pods.ts";
+import { isReadyPod, ordinalInSet, type PodRecord, statefulSetOf } from "../../../schema/network/member-pods.ts";
 import { endOfFault, type FaultEvidence, type RunSpec, startOfFault } from "../../../schema/run/spec.ts";
 import { limits, never } from "./limits.ts";
 
@@ -107,12 +108,10 @@ const lastStepAtMs = ({ members }: FaultEvidence, fromMs: number): number =>
 
 /** With the policy OrderedReady, Kubernetes creates a pod only when all earlier pods of its StatefulSet are ready. */
 export function unreadyPredecessorOf(pod: string, pods: readonly PodRecord[]): PodRecord | undefined {
-  const [, set, ordinal] = /^(.+)-(\d+)$/.exec(pod) ?? [];
   const unready = pods.filter((record) => record.isOrdered && record.goneAtMs === null && !isReadyPod(record));
-  return unready.find((record) => {
-    const [, otherSet, other] = /^(.+)-(\d+)$/.exec(record.pod) ?? [];
-    return otherSet === set && Number(other) < Number(ordinal);
-  });
+  return unready.find(
+    ({ pod: other }) => statefulSetOf(other) === statefulSetOf(pod) && ordinalInSet(other) < ordinalInSet(pod),
+  );
 }
 
 /** Returns the time at which a fault stopped affecting its members, even if some of them never became ready again. */

@@ -1,11 +1,10 @@
 /** The steps that stops, evictions and rolling restarts have in common. Kubernetes does the work, and the conductor watches. */
 import { messageOf } from "../../../schema/errors.ts";
 import { faultTraits } from "../../../schema/faults/faults.ts";
-import { isReadyPod, type PodRecord } from "../../../schema/network/member-pods.ts";
+import { isReadyPod, ordinalInSet, type PodRecord, statefulSetOf } from "../../../schema/network/member-pods.ts";
 import { mapLimited } from "../../core/map-limited.ts";
 import { pause } from "../pause.ts";
 import type { Pod } from "../pod.ts";
-import { statefulSetOf } from "../upgrades/pod-versions.ts";
 import {
   addObservation,
   createLeaderTracker,
@@ -91,7 +90,7 @@ export async function rolledPodsOf(basic: FaultContext, name: string, targets: r
     throw new Error(`StatefulSet ${name} has the strategy OnDelete, so Kubernetes replaces no pod; use evict instead`);
   const firstOrdinal = updateStrategy?.rollingUpdate?.partition ?? 0;
   const rolled = [...existing, ...targets].filter(
-    (pod) => statefulSetOf(pod) === name && Number(pod.slice(name.length + 1)) >= firstOrdinal,
+    (pod) => statefulSetOf(pod) === name && ordinalInSet(pod) >= firstOrdinal,
   );
   if (rolled.length === 0) throw new Error(`the partition of StatefulSet ${name} excludes all its pods`);
   return rolled;

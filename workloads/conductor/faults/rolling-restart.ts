@@ -1,4 +1,4 @@
-import { statefulSetOf } from "../upgrades/pod-versions.ts";
+import { statefulSetOf } from "../../../schema/network/member-pods.ts";
 import type { FaultHandler } from "./context.ts";
 import { hasRolledOut, plannedRestart, recordRevision, rolledPodsOf } from "./planned-restart.ts";
 

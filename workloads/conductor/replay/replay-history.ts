@@ -1,11 +1,11 @@
 import { messageOf } from "../../../schema/errors.ts";
 import { comparedPods } from "../../../schema/network/groups.ts";
+import { statefulSetOf } from "../../../schema/network/member-pods.ts";
 import type { ReplayEvidence } from "../../../schema/results/replay.ts";
 import { type ExecutedUpgrade, upgradeHeightOf } from "../../../schema/results/upgrades.ts";
 import { type Endpoint, replayClaimName, versionName } from "../../../schema/run/spec.ts";
 import type { Pod } from "../pod.ts";
 import type { VersionContext } from "../upgrades/context.ts";
-import { statefulSetOf } from "../upgrades/pod-versions.ts";
 import {
   describeExit,
   exitCountOf,

@@ -2,6 +2,7 @@ import pLimit from "p-limit";
 import { z } from "zod";
 import { log } from "../../../nodes/shared/log.ts";
 import { messageOf } from "../../../schema/errors.ts";
+import { statefulSetOf } from "../../../schema/network/member-pods.ts";
 import { plannedUpgrades, type RunSpec } from "../../../schema/run/spec.ts";
 import type { Kubernetes } from "../kubernetes.ts";
 import { type StatefulSet, statefulSetSchema } from "../kubernetes-objects.ts";
@@ -20,8 +21,6 @@ export type VersionState = z.output<typeof versionStateSchema>;
 
 /** The time limit for one step of the StatefulSet controller. */
 const controllerLimitMs = 15_000;
-
-export const statefulSetOf = (pod: string): string => pod.replace(/-\d+$/, "");
 
 /**
  * Gives each pod of a StatefulSet its own version, which it keeps when a fault replaces it.

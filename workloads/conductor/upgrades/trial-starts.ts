@@ -1,10 +1,10 @@
 /** Starts a new version once more after the load, to learn what the upgrade itself does not show. */
 import { messageOf } from "../../../schema/errors.ts";
+import { statefulSetOf } from "../../../schema/network/member-pods.ts";
 import type { ExecutedUpgrade } from "../../../schema/results/upgrades.ts";
 import { exemptPods } from "../../../schema/run/spec.ts";
 import type { Pod } from "../pod.ts";
 import type { UpgradedMember, VersionContext } from "./context.ts";
-import { statefulSetOf } from "./pod-versions.ts";
 import { findStartFailure } from "./program-stops.ts";
 import { done, retry } from "./retry.ts";
 
