@@ -107,7 +107,7 @@ export const suites = {
   /** Networks from Helm charts, Kustomize folders and manifests. */
   charts: {
     level: "ci",
-    include: [...integration("helm"), ...e2e("charts")],
+    include: [...integration("helm", "published-charts"), ...e2e("charts")],
     setup: ["cluster"],
     covers: ["schema/charts", "components/custom/releases", "toolchain/charts", "examples/chart"],
   },

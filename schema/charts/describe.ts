@@ -26,7 +26,9 @@ const namespace = "orrery";
 
 export function describeReleases(placed: readonly PlacedRelease[], known: ReadReleases) {
   const problems: ValidationFinding[] = [];
+  const unrendered = new Set<string>();
   const all = placed.flatMap(({ release, place, isUpgrade }) => {
+    if (isUpgrade && unrendered.has(release.name)) return [];
     try {
       const key = stringifyExactJson(release);
       const source = known.get(key) ?? readRelease(release);
@@ -36,7 +38,8 @@ export function describeReleases(placed: readonly PlacedRelease[], known: ReadRe
       return { ...selection, release, place, digest: source.digest, isUpgrade };
     } catch (error) {
       const rule = `the release ${release.name} cannot be rendered: ${messageOf(error).replace(/\.$/, "")}.`;
-      problems.push({ path: place, rule, fix: "Correct its path, its values or its templates." });
+      problems.push({ path: place, rule, fix: "Correct its source, its values or its templates." });
+      unrendered.add(release.name);
       return [];
     }
   });

@@ -12,7 +12,7 @@ xGMfOXfmPApEzhPAb/50zgUwhgahRANCAATOENMh79pdue6vWAmPGKvdSgQEwwF+
 m8fL5NwNdHGC6cCny8Jyrv87L9nuRMW1zzcsKWjFAZTTeWgPG9tiMyW8
 -----END PRIVATE KEY-----
 `;
-const cert = `-----BEGIN CERTIFICATE-----
+export const cert = `-----BEGIN CERTIFICATE-----
 MIIBjzCCATagAwIBAgIUUip9JlKA+X64T8kI2DY1IvfNCncwCgYIKoZIzj0EAwIw
 FDESMBAGA1UEAwwJMTI3LjAuMC4xMCAXDTI2MTIyMjA3MTIxNFoYDzIxMjYxMTI4
 MDcxMjE0WjAUMRIwEAYDVQQDDAkxMjcuMC4wLjEwWTATBgcqhkjOPQIBBggqhkjO
@@ -25,17 +25,22 @@ ixvtUcw/fkiwkmAARjqUVqP22w==
 -----END CERTIFICATE-----
 `;
 
-/** Starts a stub API server that runs until the test ends, and returns a kubeconfig that points to it. */
-export async function stubApiServer(listener: RequestListener): Promise<KubeConfig> {
+/** Starts an HTTPS server that runs until the test ends, and returns its address and port. */
+export async function serveHttps(listener: RequestListener): Promise<string> {
   const server = createServer({ key, cert }, listener);
   await once(server.listen(0, "127.0.0.1"), "listening");
   onTestFinished(() => {
     server.closeAllConnections();
     server.close();
   });
+  return `127.0.0.1:${(server.address() as AddressInfo).port}`;
+}
+
+/** Starts a stub API server that runs until the test ends, and returns a kubeconfig that points to it. */
+export async function stubApiServer(listener: RequestListener): Promise<KubeConfig> {
   const config = new KubeConfig();
   config.loadFromClusterAndUser(
-    { name: "stub", server: `https://127.0.0.1:${(server.address() as AddressInfo).port}`, skipTLSVerify: true },
+    { name: "stub", server: `https://${await serveHttps(listener)}`, skipTLSVerify: true },
     { name: "stub" },
   );
   return config;

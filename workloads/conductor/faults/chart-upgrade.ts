@@ -37,8 +37,13 @@ async function readPlan({ planned, spec }: PlannedContext, index: number) {
   return { ...plan, owner: { apiVersion: "v1", kind: "Secret", name: metadata.name, uid: metadata.uid } };
 }
 
+/** The plans of the upgrades that are in progress. */
+const plans = new WeakMap<MutableEvidence, Awaited<ReturnType<typeof readPlan>>>();
+
 const upgrade = plannedRestart(async (context, evidence) => {
-  const { steps, regenerated, owner } = await readPlan(context, evidence.index);
+  const plan = plans.get(evidence) ?? (await readPlan(context, evidence.index));
+  plans.set(evidence, plan);
+  const { steps, regenerated, owner } = plan;
   evidence.chart ??= { steps: steps.length, doneSteps: 0, ...(regenerated && { regenerated: [...regenerated] }) };
   const progress = evidence.chart;
   try {

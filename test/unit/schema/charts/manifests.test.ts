@@ -5,6 +5,7 @@ import { stringify } from "yaml";
 import { chartChangesOf } from "../../../../schema/charts/additions.ts";
 import { parseObjects } from "../../../../schema/charts/objects.ts";
 import { imageKeyOf } from "../../../../schema/charts/sections.ts";
+import { secretInputPrefix } from "../../../../schema/files/pending-values.ts";
 import { objectLoader, parseExperiment } from "../../../../schema/load.ts";
 import { whyNotSavable } from "../../../../schema/saved/problems.ts";
 import { sampleGraph } from "../../../../stacks/sample.ts";
@@ -96,9 +97,15 @@ describe("refuses", () => {
     [{ deploy: [{ helm: "oci://registry.example/node" }] }, /needs `version`/],
     [{ deploy: [{ helm: "oci://registry.example/node", version: "^1" }] }, /a version is exact/],
     [{ deploy: undefined, image: "node:1", members: ["node"] }, /only to a network with `deploy`/],
+    [{ chain: { preset: "evm", final: { depth: 2 }, replay: true } }, /`replay` does not work with `deploy`/],
     [{ images: { "team/nod": "other:1" } }, /no container runs team\/nod/],
   ] as const)("%j", async ([network, message]) => {
     await expect(load([statefulSet("node")], network)).rejects.toThrow(message);
+  });
+
+  test("a secret value in the name of an image", async () => {
+    const containers = [{ name: "node", image: `node:${secretInputPrefix}0` }];
+    await expect(load([statefulSet("node", { containers })])).rejects.toThrow(/secret value is part of an image/);
   });
 
   test("releases without a StatefulSet", async () => {
