@@ -80,6 +80,8 @@ export interface ExposedPortHandle extends PlannedExposedPort {
 /** Additions to a pod that runs the driver image. The mounts and variables are for its main container. */
 export interface ConnectorPod {
   readonly initContainers: readonly k8s.types.input.core.v1.Container[];
+  /** Returns the connector's own container. It requests the given cores unless the experiment sets a request. */
+  readonly sidecar?: (cpu: number) => k8s.types.input.core.v1.Container;
   readonly volumes: readonly k8s.types.input.core.v1.Volume[];
   readonly imagePullSecrets: readonly k8s.types.input.core.v1.LocalObjectReference[];
   readonly volumeMounts: readonly k8s.types.input.core.v1.VolumeMount[];

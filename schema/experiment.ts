@@ -15,7 +15,7 @@ import { observeSchema } from "./observe/observe.ts";
 import { placementSchema } from "./placement/section.ts";
 import { cardSchema } from "./study/card-section.ts";
 import { type AnySystem, type SystemName, systems, withSectionOverrides } from "./systems/index.ts";
-import { durationSchema } from "./units.ts";
+import { cpuSchema, durationSchema } from "./units.ts";
 import { arrivalSchema } from "./workload/arrival.ts";
 
 /** The version of the experiment file format that this program reads. */
@@ -75,6 +75,13 @@ function experimentSchemaOf<D extends Definition>(definition: D, recorded = fals
       .meta({ description: "Seed for all random choices; the same seed gives the same plan and the same load." }),
     network,
     placement: placementSchema.optional(),
+    maxCpuRequest: cpuSchema({ min: "1m", max: "64" })
+      .optional()
+      .meta({
+        description:
+          "Highest CPU request of any container of the network. It lowers higher requests, so that more fits on a cluster, and leaves the limits as they are.",
+        examples: ["50m"],
+      }),
     workload: z
       .strictObject({
         operations: operationsSchema(definition),

@@ -42,27 +42,32 @@ export function connectorPodOf(
     volumeMounts: [pipes],
   });
   const { image, command, workingDir } = programOf(program, network, target);
-  const sidecar = containerOf({
-    name: "connector",
-    image,
-    // Kubernetes would expand `$(name)` and reduce `$$` to `$`.
-    command: [busybox, "sh", "-c", supervisorScript, "connector", pipes.mountPath, busybox, ...command].map((word) =>
-      word.replaceAll(/\$(?=[$(])/g, "$$$$"),
-    ),
-    ...(workingDir !== undefined && { workingDir }),
-    restartPolicy: "Always", // A sidecar does not keep the drivers' Job from completing.
-    env,
-    resources: {
-      requests: { cpu: formatCpu(program.cpu), memory: formatBytes(Math.min(program.memory, 128 * 2 ** 20)) },
-      limits: { cpu: formatCpu(program.cpuLimit), memory: formatBytes(program.memory) },
-    },
-    volumeMounts: [pipes, ...scratch, ...(shared?.volumeMounts ?? [])],
-  });
+  const sidecar = (cpu: number) =>
+    containerOf({
+      name: "connector",
+      image,
+      // Kubernetes would expand `$(name)` and reduce `$$` to `$`.
+      command: [busybox, "sh", "-c", supervisorScript, "connector", pipes.mountPath, busybox, ...command].map((word) =>
+        word.replaceAll(/\$(?=[$(])/g, "$$$$"),
+      ),
+      ...(workingDir !== undefined && { workingDir }),
+      restartPolicy: "Always", // A sidecar does not keep the drivers' Job from completing.
+      env,
+      resources: {
+        requests: {
+          cpu: formatCpu(program.cpu ?? Math.min(cpu, program.cpuLimit)),
+          memory: formatBytes(Math.min(program.memory, 128 * 2 ** 20)),
+        },
+        limits: { cpu: formatCpu(program.cpuLimit), memory: formatBytes(program.memory) },
+      },
+      volumeMounts: [pipes, ...scratch, ...(shared?.volumeMounts ?? [])],
+    });
   const secretCopies = env.flatMap(({ valueFrom }, index) =>
     valueFrom === undefined ? [] : { name: `${secretVariablePrefix}${index}`, valueFrom },
   );
   return {
-    initContainers: [...(shared?.initContainers ?? []), tools, sidecar],
+    initContainers: [...(shared?.initContainers ?? []), tools],
+    sidecar,
     volumes: [...(shared?.volumes ?? []), ...[pipes, ...scratch].map(({ name }) => ({ name, emptyDir: {} }))],
     volumeMounts: [pipes],
     env: [{ name: pipesVariable, value: pipes.mountPath }, ...secretCopies],

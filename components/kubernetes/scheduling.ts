@@ -1,6 +1,8 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { Experiment } from "../../schema/experiment.ts";
+import { runsNetworkPrograms } from "../../schema/network/member-pods.ts";
 import { tolerationsOf } from "../../schema/placement/declared-zones.ts";
+import { formatCpu, parseCores } from "../../schema/units.ts";
 
 /** Karpenter and the Cluster Autoscaler do not remove a node that has a pod with these annotations. */
 const doNotEvictAnnotations = {
@@ -9,11 +11,12 @@ const doNotEvictAnnotations = {
 };
 
 /**
- * Applies the experiment's node selection and tolerations to every pod of a component, and protects the pods from
- * autoscalers. DaemonSet pods are not protected, because they would prevent the removal of any node.
+ * Applies the experiment's node selection, tolerations and `maxCpuRequest` to every pod of a component, and protects the
+ * pods from autoscalers. DaemonSet pods are not protected, because they would prevent the removal of any node.
  */
 export function applyScheduling(experiment: Experiment): pulumi.ResourceTransformation {
   const { nodeSelectorTerms } = experiment.network;
+  const { maxCpuRequest } = experiment;
   const affinity = { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } } };
   return ({ type, props, opts }) => {
     const { template } = props.spec ?? {};
@@ -21,6 +24,9 @@ export function applyScheduling(experiment: Experiment): pulumi.ResourceTransfor
     const tolerations = [...(template.spec.tolerations ?? []), ...tolerationsOf(experiment)];
     const spec = {
       ...template.spec,
+      ...(maxCpuRequest !== undefined &&
+        runsNetworkPrograms(template.metadata?.labels) &&
+        limitedContainers(template.spec, maxCpuRequest)),
       ...(nodeSelectorTerms.length > 0 && { affinity: { ...template.spec.affinity, ...affinity } }),
       ...(tolerations.length > 0 && { tolerations }),
     };
@@ -29,4 +35,19 @@ export function applyScheduling(experiment: Experiment): pulumi.ResourceTransfor
       : { ...template.metadata, annotations: { ...template.metadata?.annotations, ...doNotEvictAnnotations } };
     return { props: { ...props, spec: { ...props.spec, template: { metadata, spec } } }, opts };
   };
+}
+
+interface SizedContainer {
+  readonly resources?: Partial<Record<"requests" | "limits", { readonly cpu?: string | number }>>;
+}
+
+function limitedContainers(pod: Partial<Record<"containers" | "initContainers", SizedContainer[]>>, maxCores: number) {
+  const limit = (container: SizedContainer): SizedContainer => {
+    const { requests, limits } = container.resources ?? {};
+    // Kubernetes takes the limit for a missing request.
+    if (parseCores(String(requests?.cpu ?? limits?.cpu ?? 0)) <= maxCores) return container;
+    return { ...container, resources: { ...container.resources, requests: { ...requests, cpu: formatCpu(maxCores) } } };
+  };
+  const { containers = [], initContainers } = pod;
+  return { containers: containers.map(limit), ...(initContainers && { initContainers: initContainers.map(limit) }) };
 }

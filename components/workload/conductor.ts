@@ -25,6 +25,7 @@ import {
 import { Program } from "../kubernetes/program.ts";
 import { conductorName, conductorPort, credentialsPath } from "../names.ts";
 import type { NetworkHandle, ScrapeTarget } from "../network-handle.ts";
+import { conductorCpu } from "./cpu-requests.ts";
 import { type DriverContainer, driverPodOf, driverVolumes, toNetwork } from "./driver-pod.ts";
 
 export interface ConductorArgs {
@@ -277,9 +278,8 @@ export const driverSelector = (experiment: string) =>
   selectorOf({ instance: experiment, name: "driver", component: "workload" });
 
 function conductorResources(members: number) {
-  const few = Math.min(members, 100);
   const more = Math.max(0, members - 100);
-  return resources(0.05 * (Math.ceil(few / 20) + Math.ceil(more / 100)), (192 + Math.ceil(0.75 * more)) * 2 ** 20, 1);
+  return resources(conductorCpu(members), (192 + Math.ceil(0.75 * more)) * 2 ** 20, 1);
 }
 
 const container = (

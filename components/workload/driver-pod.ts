@@ -1,13 +1,16 @@
 import type * as k8s from "@pulumi/kubernetes";
+import { parseCores } from "../../schema/units.ts";
 import { pods, tcp, udp } from "../kubernetes/network-policy.ts";
-import { containerOf, podOf } from "../kubernetes/pod.ts";
+import { containerOf, podOf, type resources } from "../kubernetes/pod.ts";
 import type { NetworkHandle } from "../network-handle.ts";
+import { connectorCpu } from "./cpu-requests.ts";
 
 type Container = k8s.types.input.core.v1.Container;
 
 /** The container that runs the driver image. */
 export interface DriverContainer extends Container {
   readonly env: k8s.types.input.core.v1.EnvVar[];
+  readonly resources: ReturnType<typeof resources>;
   readonly volumeMounts: k8s.types.input.core.v1.VolumeMount[];
 }
 
@@ -18,10 +21,12 @@ interface DriverPod extends Omit<k8s.types.input.core.v1.PodSpec, "containers"> 
 
 /** Returns the spec of a driver's or the conductor's pod, with what `network.connector` needs. */
 export function driverPodOf({ container, ...spec }: DriverPod, { connectorPod }: NetworkHandle) {
-  const { initContainers = [], volumes = [], imagePullSecrets = [], volumeMounts = [], env = [] } = connectorPod ?? {};
+  const { volumes = [], imagePullSecrets = [], volumeMounts = [], env = [] } = connectorPod ?? {};
+  const sidecar = connectorPod?.sidecar?.(connectorCpu(parseCores(container.resources.requests.cpu)));
+  const initContainers = [...(connectorPod?.initContainers ?? []), ...(sidecar ? [sidecar] : [])];
   return podOf({
     ...spec,
-    ...(initContainers.length > 0 && { initContainers: [...initContainers] }),
+    ...(initContainers.length > 0 && { initContainers }),
     ...(imagePullSecrets.length > 0 && { imagePullSecrets: [...imagePullSecrets] }),
     containers: [
       containerOf({

@@ -18,6 +18,7 @@ import { headless, Program } from "../kubernetes/program.ts";
 import { agentName, agentNamespaceOf } from "../names.ts";
 import type { NetworkHandle } from "../network-handle.ts";
 import { type Conductor, conductorSelector } from "./conductor.ts";
+import { agentCpu } from "./cpu-requests.ts";
 import type { RunDeployment } from "./run-spec.ts";
 
 export interface FaultAgentsArgs {
@@ -182,7 +183,7 @@ export const agentPod = (
             : { capabilities: { drop: ["ALL"], add: ["NET_ADMIN", "SYS_ADMIN", "SYS_PTRACE"] } }),
         },
         readinessProbe: { tcpSocket: { port: "control" }, periodSeconds: 1 },
-        resources: members <= 100 ? resources(0.1, 64 * 2 ** 20, 2) : resources(0.25, 256 * 2 ** 20, 2),
+        resources: resources(agentCpu(members), (members <= 100 ? 64 : 256) * 2 ** 20, 2),
         volumeMounts: readOnlyMounts({ token: tokenPath }),
       }),
     ],

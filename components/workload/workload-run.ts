@@ -14,6 +14,7 @@ import { conductorPort, credentialsPath } from "../names.ts";
 import type { NetworkHandle } from "../network-handle.ts";
 import { type TelemetryHandle, telemetryVariables, toCollector } from "../telemetry.ts";
 import { type Conductor, conductorSelector } from "./conductor.ts";
+import { driverCpu } from "./cpu-requests.ts";
 import { type DriverContainer, driverPodOf, driverVolumes, toNetwork } from "./driver-pod.ts";
 import type { FaultAgents, LinkFaultInjector } from "./fault-agents.ts";
 import { driverMemory } from "./memory.ts";
@@ -223,7 +224,7 @@ function driverContainer(args: WorkloadRunArgs): DriverContainer {
       ...telemetryVariables(args.watching.telemetry, "orrery-driver"),
       ...heapVariables(memory.heap),
     ],
-    resources: resources(0.2, memory.container, 2),
+    resources: resources(driverCpu(args.experiment), memory.container, 2),
     volumeMounts: [
       ...readOnlyMounts({ spec: specPath, token: tokenPath }),
       ...driverVolumes(args.network).volumeMounts,

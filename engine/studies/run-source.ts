@@ -43,6 +43,8 @@ export interface FreeSlot {
 export interface RunSource {
   /** Proposes a run, which the loop may decline. Returns undefined if none can start until another one has ended. */
   next(slot: FreeSlot, state: StudyState): PlannedRun | undefined;
+  /** Returns true if the runs in progress are the last ones, unless one must be repeated. Idle slots are then released. */
+  isExhausted?(state: StudyState): boolean;
   /** Called at once if the loop accepts a proposal. */
   started?(planned: PlannedRun): void;
   /**

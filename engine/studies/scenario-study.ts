@@ -59,12 +59,22 @@ class ScenarioSource implements RunSource {
     this.#earlierRuns = runs.length;
   }
 
-  next({ previous }: FreeSlot, { runs, running }: StudyState): PlannedRun | undefined {
-    const { scenarios, repeat } = this.#plan;
-    const waiting = remainingScenarios(this.#plan, runs).flatMap((scenario) => {
-      const length = runsLeft({ scenario: scenario.name }, withRunning(runs, running), repeat);
+  /** Lists a scenario for each run that has not started. */
+  #waiting({ runs, running }: StudyState): Scenario[] {
+    return remainingScenarios(this.#plan, runs).flatMap((scenario) => {
+      const length = runsLeft({ scenario: scenario.name }, withRunning(runs, running), this.#plan.repeat);
       return Array.from({ length }, () => scenario);
     });
+  }
+
+  isExhausted(state: StudyState): boolean {
+    return this.#waiting(state).length === 0;
+  }
+
+  next({ previous }: FreeSlot, state: StudyState): PlannedRun | undefined {
+    const { runs, running } = state;
+    const { scenarios, repeat } = this.#plan;
+    const waiting = this.#waiting(state);
     const standard = waiting.filter((scenario) => scenario.standard !== undefined);
     const before = scenarios.find(({ name }) => name === previous?.settings.scenario);
     if (

@@ -91,7 +91,7 @@ class StudyLoop {
     const state = this.#state();
     const previous = this.#pool.hasNetwork(slot) ? this.#previous.get(slot) : undefined;
     const planned = this.#source.next({ number: slot, previous: previous === "lost" ? undefined : previous }, state);
-    if (planned === undefined) return undefined;
+    if (planned === undefined) return this.#releaseOf(slot, state);
     const preparedMs = planned.preparedLoadMs === undefined ? 0 : planned.preparedLoadMs + state.overheadMs;
     this.#isOverBudget = performance.now() + planned.loadMs + state.overheadMs + preparedMs > this.#endMs;
     if (this.#isOverBudget) return undefined;
@@ -104,6 +104,12 @@ class StudyLoop {
     // A resumed sweep continues on its network, which may be the user's.
     const isSuspect = previous === "lost" && (slot > 1 || this.#loadsMs.has(slot) || needsOwnNetwork(this.#study));
     return () => this.#execute(slot, { ...planned, needsNewNetwork: planned.needsNewNetwork || isSuspect });
+  }
+
+  /** Destroys a copy while the last runs are still in progress. The first slot stays, in case a run must be repeated. */
+  #releaseOf(slot: number, state: StudyState): (() => Promise<void>) | undefined {
+    const isIdle = slot > 1 && this.#pool.hasNetwork(slot) && state.running.length > 0;
+    return isIdle && this.#source.isExhausted?.(state) ? () => this.#pool.release(slot) : undefined;
   }
 
   async #execute(slot: number, { settings, marks, loadMs, needsNewNetwork }: PlannedRun): Promise<void> {

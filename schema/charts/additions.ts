@@ -3,6 +3,7 @@ import type { Experiment, ExperimentOf } from "../experiment.ts";
 import { faultKindsOf, holdsMembers, kindNeeds } from "../faults/faults.ts";
 import { holdName, podShell } from "../run/spec.ts";
 import { builtImageName } from "../systems/custom-pods.ts";
+import { formatCpu } from "../units.ts";
 
 /** Returns true if the members need the shell sidecar, which also makes their containers share a process namespace. */
 export const needsShell = (experiment: Experiment): boolean =>
@@ -15,6 +16,7 @@ export function chartChangesOf(experiment: Experiment): string[] {
   if (experiment.network.system !== "custom") return [];
   const { rendered, images = {}, nodeSelectorTerms, pullSecret } = (experiment as ExperimentOf<"custom">).network;
   if (rendered === undefined) return [];
+  const { maxCpuRequest } = experiment;
   const replaced = Object.entries(images).flatMap(([key, { image, user, entrypoint }]) => {
     const name = typeof image === "string" ? image : `the built image ${builtImageName(image)}`;
     const settings = [
@@ -33,6 +35,7 @@ export function chartChangesOf(experiment: Experiment): string[] {
       : []),
     ...(holdsMembers(experiment) ? [`they also have the init container ${holdName}, which keeps a member down`] : []),
     ...(nodeSelectorTerms.length > 0 ? ["`nodeSelectorTerms` replaces the pods' node affinity"] : []),
+    ...(maxCpuRequest === undefined ? [] : [`no container requests more than ${formatCpu(maxCpuRequest)} of CPU`]),
     ...(pullSecret === undefined ? [] : ["the pods have the pull secret"]),
     "the pods have Orrery's labels and annotations, and restart when a release changes",
     "Services and NetworkPolicies let the drivers reach each member, and the pods reach nothing outside the namespace",

@@ -14,6 +14,10 @@ export const orderedLabel = "orrery.dev/ordered";
 /** The label with the group of a network's pod. */
 export const groupLabel = "orrery.dev/group";
 
+/** Returns true for the labels of a pod that runs the network's programs, and not Orrery's own. */
+export const runsNetworkPrograms = (labels: Readonly<Record<string, string>> = {}): boolean =>
+  labels["app.kubernetes.io/component"] === networkComponent || releasePodLabel in labels;
+
 /** Returns true for the pods, StatefulSets and Deployments of a network. */
 export const isOfNetwork = ({
   metadata,

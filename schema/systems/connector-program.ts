@@ -45,8 +45,12 @@ export const connectorProgramSchema = z
         examples: [{ PAYER_KEY: { secret: "default/payer", key: "key" } }],
       }),
     cpu: cpuSchema({ min: "1m", max: "64" })
-      .prefault("100m")
-      .meta({ description: "CPU request of each copy: one runs in each driver, and one in the conductor." }),
+      .optional()
+      .meta({
+        description:
+          "CPU request of each copy: one runs in each driver, and one in the conductor. Default: up to 100m, depending on the load.",
+        examples: ["500m"],
+      }),
     cpuLimit: cpuSchema({ min: "20m", max: "128" }).prefault("2").meta({ description: "CPU limit." }),
     memory: sizeSchema({ min: "16Mi", max: "256Gi" }).prefault("512Mi").meta({ description: "Memory limit." }),
   })
@@ -104,6 +108,6 @@ export function connectorProblems(network: ConnectorSections): ValidationFinding
           fix: "Move it into that folder, or link it there.",
         },
     ),
-    cpuLimitProblem(program, path),
+    cpuLimitProblem({ ...program, cpu: program.cpu ?? 0 }, path),
   );
 }

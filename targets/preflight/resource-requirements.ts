@@ -1,5 +1,5 @@
 import { quantityToScalar } from "@kubernetes/client-node/dist/util.js";
-import { networkComponent, releasePodLabel } from "../../schema/network/member-pods.ts";
+import { networkComponent, runsNetworkPrograms } from "../../schema/network/member-pods.ts";
 
 /** The parts of a rendered Pulumi resource that the preflight checks read. */
 export interface GraphObject {
@@ -78,7 +78,7 @@ export function resourceRequirementsOf(graph: readonly GraphObject[]): ResourceR
     }
     const { name = "" } = (inputs.metadata ?? {}) as { readonly name?: string };
     const { labels = {} } = spec.template?.metadata ?? {};
-    const component = releasePodLabel in labels ? networkComponent : labels["app.kubernetes.io/component"];
+    const component = runsNetworkPrograms(labels) ? networkComponent : labels["app.kubernetes.io/component"];
     const connector = requestsOf({ containers: longRunningIn(template).filter((one) => one.name === "connector") });
     for (let copy = podCountOf(kind, spec); copy > 0; copy -= 1) {
       pods.push({ workload: `${kind} ${name}`.trim(), ...requestsOf(template), component, connector });

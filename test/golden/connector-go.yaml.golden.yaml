@@ -20,7 +20,7 @@ experiment:
       - --initial-advertise-peer-urls=http://{host}:2380
       - --initial-cluster={members.map(m, m.name + '=http://' + m.host + ':2380').join(',')}
       - --listen-metrics-urls=http://0.0.0.0:2381
-    connector: {command: [etcd-go], cpu: 0.1, cpuLimit: 2, env: {}, image: {go: examples/connectors/etcd-go}, memory: 536870912}
+    connector: {command: [etcd-go], cpuLimit: 2, env: {}, image: {go: examples/connectors/etcd-go}, memory: 536870912}
     cpu: 0.15
     cpuLimit: 0.5
     env: {}
@@ -430,7 +430,7 @@ graph:
                 name: conductor
                 ports: [{containerPort: 8070, name: http}]
                 readinessProbe: {httpGet: {path: /readyz, port: http}, periodSeconds: 1, timeoutSeconds: 2}
-                resources: {limits: {cpu: 1000m, memory: 192Mi}, requests: {cpu: 50m, memory: 192Mi}}
+                resources: {limits: {cpu: 1000m, memory: 192Mi}, requests: {cpu: 30m, memory: 192Mi}}
                 securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, readOnlyRootFilesystem: true}
                 volumeMounts:
                   - {mountPath: /data, name: results}
@@ -480,7 +480,7 @@ graph:
                 image: orrery.dev/custom__etcd-go-99e8b014:0123456789ab
                 imagePullPolicy: IfNotPresent
                 name: connector
-                resources: {limits: {cpu: 2000m, memory: 512Mi}, requests: {cpu: 100m, memory: 128Mi}}
+                resources: {limits: {cpu: 2000m, memory: 512Mi}, requests: {cpu: 30m, memory: 128Mi}}
                 restartPolicy: Always
                 securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, readOnlyRootFilesystem: true}
                 volumeMounts:
@@ -574,7 +574,7 @@ graph:
                 name: fault-agent
                 ports: [{containerPort: 8075, name: control}]
                 readinessProbe: {periodSeconds: 1, tcpSocket: {port: control}}
-                resources: {limits: {cpu: 2000m, memory: 64Mi}, requests: {cpu: 100m, memory: 64Mi}}
+                resources: {limits: {cpu: 2000m, memory: 64Mi}, requests: {cpu: 20m, memory: 64Mi}}
                 securityContext:
                   appArmorProfile: {type: Unconfined}
                   capabilities: {add: [NET_ADMIN, SYS_ADMIN, SYS_PTRACE], drop: [ALL]}
@@ -702,7 +702,7 @@ graph:
                 image: orrery.dev/driver:0123456789ab
                 imagePullPolicy: IfNotPresent
                 name: driver
-                resources: {limits: {cpu: 2000m, memory: 512Mi}, requests: {cpu: 200m, memory: 512Mi}}
+                resources: {limits: {cpu: 2000m, memory: 512Mi}, requests: {cpu: 70m, memory: 512Mi}}
                 securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, readOnlyRootFilesystem: true}
                 volumeMounts:
                   - {mountPath: /etc/orrery, name: spec, readOnly: true}
@@ -752,7 +752,7 @@ graph:
                 image: orrery.dev/custom__etcd-go-99e8b014:0123456789ab
                 imagePullPolicy: IfNotPresent
                 name: connector
-                resources: {limits: {cpu: 2000m, memory: 512Mi}, requests: {cpu: 100m, memory: 128Mi}}
+                resources: {limits: {cpu: 2000m, memory: 512Mi}, requests: {cpu: 70m, memory: 128Mi}}
                 restartPolicy: Always
                 securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, readOnlyRootFilesystem: true}
                 volumeMounts:

@@ -9,7 +9,6 @@ experiment:
     command: [mongod, --replSet=load, --bind_ip_all, --dbpath=/data/db, --wiredTigerCacheSizeGB=0.25, --oplogSize=50, --quiet]
     connector:
       command: [python3, /connector/main.py]
-      cpu: 0.1
       cpuLimit: 2
       env: {MEMBERS: "3"}
       image: {conda: [python=3.12, pymongo=4.18.2], files: {/connector: examples/connectors/mongodb-python}}
@@ -231,7 +230,7 @@ graph:
                 name: conductor
                 ports: [{containerPort: 8070, name: http}]
                 readinessProbe: {httpGet: {path: /readyz, port: http}, periodSeconds: 1, timeoutSeconds: 2}
-                resources: {limits: {cpu: 1000m, memory: 192Mi}, requests: {cpu: 50m, memory: 192Mi}}
+                resources: {limits: {cpu: 1000m, memory: 192Mi}, requests: {cpu: 30m, memory: 192Mi}}
                 securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, readOnlyRootFilesystem: true}
                 volumeMounts:
                   - {mountPath: /data, name: results}
@@ -274,7 +273,7 @@ graph:
                 image: orrery.dev/custom__connector-fbcb0e05:0123456789ab
                 imagePullPolicy: IfNotPresent
                 name: connector
-                resources: {limits: {cpu: 2000m, memory: 512Mi}, requests: {cpu: 100m, memory: 128Mi}}
+                resources: {limits: {cpu: 2000m, memory: 512Mi}, requests: {cpu: 30m, memory: 128Mi}}
                 restartPolicy: Always
                 securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, readOnlyRootFilesystem: true}
                 volumeMounts:
@@ -357,7 +356,7 @@ graph:
                 name: fault-agent
                 ports: [{containerPort: 8075, name: control}]
                 readinessProbe: {periodSeconds: 1, tcpSocket: {port: control}}
-                resources: {limits: {cpu: 2000m, memory: 64Mi}, requests: {cpu: 100m, memory: 64Mi}}
+                resources: {limits: {cpu: 2000m, memory: 64Mi}, requests: {cpu: 20m, memory: 64Mi}}
                 securityContext:
                   appArmorProfile: {type: Unconfined}
                   capabilities: {add: [NET_ADMIN, SYS_ADMIN, SYS_PTRACE], drop: [ALL]}
@@ -494,7 +493,7 @@ graph:
                 image: orrery.dev/driver:0123456789ab
                 imagePullPolicy: IfNotPresent
                 name: driver
-                resources: {limits: {cpu: 2000m, memory: 512Mi}, requests: {cpu: 200m, memory: 512Mi}}
+                resources: {limits: {cpu: 2000m, memory: 512Mi}, requests: {cpu: 50m, memory: 512Mi}}
                 securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, readOnlyRootFilesystem: true}
                 volumeMounts:
                   - {mountPath: /etc/orrery, name: spec, readOnly: true}
@@ -537,7 +536,7 @@ graph:
                 image: orrery.dev/custom__connector-fbcb0e05:0123456789ab
                 imagePullPolicy: IfNotPresent
                 name: connector
-                resources: {limits: {cpu: 2000m, memory: 512Mi}, requests: {cpu: 100m, memory: 128Mi}}
+                resources: {limits: {cpu: 2000m, memory: 512Mi}, requests: {cpu: 50m, memory: 128Mi}}
                 restartPolicy: Always
                 securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, readOnlyRootFilesystem: true}
                 volumeMounts:

@@ -7,7 +7,6 @@ experiment:
     command: [redis-server, --dir, /data, --appendonly, yes, --appendfsync, always, --protected-mode, no]
     connector:
       command: [connector]
-      cpu: 0.1
       cpuLimit: 2
       env: {}
       image: {files: {/usr/local/bin/connector: examples/connectors/redis-rust/target/connector}}
@@ -226,7 +225,7 @@ graph:
                 name: conductor
                 ports: [{containerPort: 8070, name: http}]
                 readinessProbe: {httpGet: {path: /readyz, port: http}, periodSeconds: 1, timeoutSeconds: 2}
-                resources: {limits: {cpu: 1000m, memory: 192Mi}, requests: {cpu: 50m, memory: 192Mi}}
+                resources: {limits: {cpu: 1000m, memory: 192Mi}, requests: {cpu: 30m, memory: 192Mi}}
                 securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, readOnlyRootFilesystem: true}
                 volumeMounts:
                   - {mountPath: /data, name: results}
@@ -268,7 +267,7 @@ graph:
                 image: orrery.dev/custom__connector-a92c595c:0123456789ab
                 imagePullPolicy: IfNotPresent
                 name: connector
-                resources: {limits: {cpu: 2000m, memory: 512Mi}, requests: {cpu: 100m, memory: 128Mi}}
+                resources: {limits: {cpu: 2000m, memory: 512Mi}, requests: {cpu: 30m, memory: 128Mi}}
                 restartPolicy: Always
                 securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, readOnlyRootFilesystem: true}
                 volumeMounts:
@@ -374,7 +373,7 @@ graph:
                 image: orrery.dev/driver:0123456789ab
                 imagePullPolicy: IfNotPresent
                 name: driver
-                resources: {limits: {cpu: 2000m, memory: 512Mi}, requests: {cpu: 200m, memory: 512Mi}}
+                resources: {limits: {cpu: 2000m, memory: 512Mi}, requests: {cpu: 60m, memory: 512Mi}}
                 securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, readOnlyRootFilesystem: true}
                 volumeMounts:
                   - {mountPath: /etc/orrery, name: spec, readOnly: true}
@@ -416,7 +415,7 @@ graph:
                 image: orrery.dev/custom__connector-a92c595c:0123456789ab
                 imagePullPolicy: IfNotPresent
                 name: connector
-                resources: {limits: {cpu: 2000m, memory: 512Mi}, requests: {cpu: 100m, memory: 128Mi}}
+                resources: {limits: {cpu: 2000m, memory: 512Mi}, requests: {cpu: 60m, memory: 128Mi}}
                 restartPolicy: Always
                 securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, readOnlyRootFilesystem: true}
                 volumeMounts:

@@ -21,7 +21,6 @@ experiment:
       - --initial-cluster={members.map(m, m.name + '=http://' + m.host + ':2380').join(',')}
       - --listen-metrics-urls=http://0.0.0.0:2381
     connector:
-      cpu: 0.1
       cpuLimit: 2
       env: {}
       files: [examples/connectors/etcd-typescript/etcd.proto]
@@ -442,7 +441,7 @@ graph:
                 name: conductor
                 ports: [{containerPort: 8070, name: http}]
                 readinessProbe: {httpGet: {path: /readyz, port: http}, periodSeconds: 1, timeoutSeconds: 2}
-                resources: {limits: {cpu: 1000m, memory: 192Mi}, requests: {cpu: 50m, memory: 192Mi}}
+                resources: {limits: {cpu: 1000m, memory: 192Mi}, requests: {cpu: 30m, memory: 192Mi}}
                 securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, readOnlyRootFilesystem: true}
                 volumeMounts:
                   - {mountPath: /data, name: results}
@@ -495,7 +494,7 @@ graph:
                 image: orrery.dev/custom__connector-ts-d06954dc:0123456789ab
                 imagePullPolicy: IfNotPresent
                 name: connector
-                resources: {limits: {cpu: 2000m, memory: 512Mi}, requests: {cpu: 100m, memory: 128Mi}}
+                resources: {limits: {cpu: 2000m, memory: 512Mi}, requests: {cpu: 30m, memory: 128Mi}}
                 restartPolicy: Always
                 securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, readOnlyRootFilesystem: true}
                 volumeMounts:
@@ -592,7 +591,7 @@ graph:
                 name: fault-agent
                 ports: [{containerPort: 8075, name: control}]
                 readinessProbe: {periodSeconds: 1, tcpSocket: {port: control}}
-                resources: {limits: {cpu: 2000m, memory: 64Mi}, requests: {cpu: 100m, memory: 64Mi}}
+                resources: {limits: {cpu: 2000m, memory: 64Mi}, requests: {cpu: 20m, memory: 64Mi}}
                 securityContext:
                   appArmorProfile: {type: Unconfined}
                   capabilities: {add: [NET_ADMIN, SYS_ADMIN, SYS_PTRACE], drop: [ALL]}
@@ -733,7 +732,7 @@ graph:
                 image: orrery.dev/driver:0123456789ab
                 imagePullPolicy: IfNotPresent
                 name: driver
-                resources: {limits: {cpu: 2000m, memory: 512Mi}, requests: {cpu: 200m, memory: 512Mi}}
+                resources: {limits: {cpu: 2000m, memory: 512Mi}, requests: {cpu: 70m, memory: 512Mi}}
                 securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, readOnlyRootFilesystem: true}
                 volumeMounts:
                   - {mountPath: /etc/orrery, name: spec, readOnly: true}
@@ -786,7 +785,7 @@ graph:
                 image: orrery.dev/custom__connector-ts-d06954dc:0123456789ab
                 imagePullPolicy: IfNotPresent
                 name: connector
-                resources: {limits: {cpu: 2000m, memory: 512Mi}, requests: {cpu: 100m, memory: 128Mi}}
+                resources: {limits: {cpu: 2000m, memory: 512Mi}, requests: {cpu: 70m, memory: 128Mi}}
                 restartPolicy: Always
                 securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, readOnlyRootFilesystem: true}
                 volumeMounts:

@@ -763,7 +763,7 @@ graph:
                 image: orrery.dev/driver:0123456789ab
                 imagePullPolicy: IfNotPresent
                 name: driver
-                resources: {limits: {cpu: 2000m, memory: 537Mi}, requests: {cpu: 200m, memory: 537Mi}}
+                resources: {limits: {cpu: 2000m, memory: 537Mi}, requests: {cpu: 80m, memory: 537Mi}}
                 securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, readOnlyRootFilesystem: true}
                 volumeMounts:
                   - {mountPath: /etc/orrery, name: spec, readOnly: true}

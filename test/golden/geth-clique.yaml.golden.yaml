@@ -483,7 +483,7 @@ graph:
                 name: conductor
                 ports: [{containerPort: 8070, name: http}]
                 readinessProbe: {httpGet: {path: /readyz, port: http}, periodSeconds: 1, timeoutSeconds: 2}
-                resources: {limits: {cpu: 1000m, memory: 192Mi}, requests: {cpu: 50m, memory: 192Mi}}
+                resources: {limits: {cpu: 1000m, memory: 192Mi}, requests: {cpu: 30m, memory: 192Mi}}
                 securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, readOnlyRootFilesystem: true}
                 volumeMounts:
                   - {mountPath: /data, name: results}
@@ -561,7 +561,7 @@ graph:
                 name: fault-agent
                 ports: [{containerPort: 8075, name: control}]
                 readinessProbe: {periodSeconds: 1, tcpSocket: {port: control}}
-                resources: {limits: {cpu: 2000m, memory: 64Mi}, requests: {cpu: 100m, memory: 64Mi}}
+                resources: {limits: {cpu: 2000m, memory: 64Mi}, requests: {cpu: 30m, memory: 64Mi}}
                 securityContext:
                   appArmorProfile: {type: Unconfined}
                   capabilities: {add: [NET_ADMIN, SYS_ADMIN, SYS_PTRACE], drop: [ALL]}
@@ -709,7 +709,7 @@ graph:
                 image: orrery.dev/driver:0123456789ab
                 imagePullPolicy: IfNotPresent
                 name: driver
-                resources: {limits: {cpu: 2000m, memory: 512Mi}, requests: {cpu: 200m, memory: 512Mi}}
+                resources: {limits: {cpu: 2000m, memory: 512Mi}, requests: {cpu: 50m, memory: 512Mi}}
                 securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, readOnlyRootFilesystem: true}
                 volumeMounts:
                   - {mountPath: /etc/orrery, name: spec, readOnly: true}

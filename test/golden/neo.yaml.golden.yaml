@@ -13,7 +13,7 @@ experiment:
       head: {call: head, headers: {}, height: body}
       state: {call: state, headers: {}, value: body}
     command: [cli, node, --config-file, /setup/member/node.yml]
-    connector: {command: [neo-go], cpu: 0.1, cpuLimit: 2, env: {}, image: {go: examples/connectors/neo-go}, memory: 536870912}
+    connector: {command: [neo-go], cpuLimit: 2, env: {}, image: {go: examples/connectors/neo-go}, memory: 536870912}
     cpu: 0.1
     cpuLimit: 0.5
     env: {}
@@ -360,7 +360,7 @@ graph:
                 name: conductor
                 ports: [{containerPort: 8070, name: http}]
                 readinessProbe: {httpGet: {path: /readyz, port: http}, periodSeconds: 1, timeoutSeconds: 2}
-                resources: {limits: {cpu: 1000m, memory: 192Mi}, requests: {cpu: 50m, memory: 192Mi}}
+                resources: {limits: {cpu: 1000m, memory: 192Mi}, requests: {cpu: 30m, memory: 192Mi}}
                 securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, readOnlyRootFilesystem: true}
                 volumeMounts:
                   - {mountPath: /data, name: results}
@@ -410,7 +410,7 @@ graph:
                 image: orrery.dev/custom__neo-go-f00a7d9b:0123456789ab
                 imagePullPolicy: IfNotPresent
                 name: connector
-                resources: {limits: {cpu: 2000m, memory: 512Mi}, requests: {cpu: 100m, memory: 128Mi}}
+                resources: {limits: {cpu: 2000m, memory: 512Mi}, requests: {cpu: 30m, memory: 128Mi}}
                 restartPolicy: Always
                 securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, readOnlyRootFilesystem: true}
                 volumeMounts:
@@ -504,7 +504,7 @@ graph:
                 name: fault-agent
                 ports: [{containerPort: 8075, name: control}]
                 readinessProbe: {periodSeconds: 1, tcpSocket: {port: control}}
-                resources: {limits: {cpu: 2000m, memory: 64Mi}, requests: {cpu: 100m, memory: 64Mi}}
+                resources: {limits: {cpu: 2000m, memory: 64Mi}, requests: {cpu: 20m, memory: 64Mi}}
                 securityContext:
                   appArmorProfile: {type: Unconfined}
                   capabilities: {add: [NET_ADMIN, SYS_ADMIN, SYS_PTRACE], drop: [ALL]}
@@ -637,7 +637,7 @@ graph:
                 image: orrery.dev/driver:0123456789ab
                 imagePullPolicy: IfNotPresent
                 name: driver
-                resources: {limits: {cpu: 2000m, memory: 512Mi}, requests: {cpu: 200m, memory: 512Mi}}
+                resources: {limits: {cpu: 2000m, memory: 512Mi}, requests: {cpu: 50m, memory: 512Mi}}
                 securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, readOnlyRootFilesystem: true}
                 volumeMounts:
                   - {mountPath: /etc/orrery, name: spec, readOnly: true}
@@ -687,7 +687,7 @@ graph:
                 image: orrery.dev/custom__neo-go-f00a7d9b:0123456789ab
                 imagePullPolicy: IfNotPresent
                 name: connector
-                resources: {limits: {cpu: 2000m, memory: 512Mi}, requests: {cpu: 100m, memory: 128Mi}}
+                resources: {limits: {cpu: 2000m, memory: 512Mi}, requests: {cpu: 50m, memory: 128Mi}}
                 restartPolicy: Always
                 securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, readOnlyRootFilesystem: true}
                 volumeMounts:

@@ -4,16 +4,23 @@ import type { LoadedExperiment } from "../../../schema/load.ts";
 import { tolerationsOf } from "../../../schema/placement/declared-zones.ts";
 import { coreApi, kubeConfigOf, withClusterErrors } from "../../../targets/kube-client.ts";
 import { freeCapacityOf } from "../../../targets/preflight/free-capacity.ts";
-import { quantityToNumber, resourceRequirementsOf } from "../../../targets/preflight/resource-requirements.ts";
+import {
+  quantityToNumber,
+  type ResourceRequirements,
+  resourceRequirementsOf,
+} from "../../../targets/preflight/resource-requirements.ts";
 import { inotifyLimit } from "../../../toolchain/inotify.ts";
 import { peakGraph } from "../../run/check/preflight.ts";
 import { planFor } from "../../run/plan/plan.ts";
 import type { ChosenTarget } from "../../run/prepare/target.ts";
 import type { RunRequest } from "../../run/request.ts";
 import { fewest, type SlotCount, slotsByInotify, slotsByRequests } from "./slot-count.ts";
+import { inSlot } from "./slot-names.ts";
 
 export interface ClusterRoom {
   readonly byRequests: SlotCount;
+  /** Returns the same count for the case that all slots but the first lower their requests. */
+  byLowerRequests(maxCpuRequest: number): Promise<SlotCount>;
   /** The number of slots is infinite if the limit of the nodes is unknown. */
   readonly byInotify: SlotCount;
   /** The cores that no other pod has requested. */
@@ -43,16 +50,19 @@ export async function readClusterRoom(
   const machine = chosen.module.takesImages ? nodes[0]?.status?.allocatable : undefined;
   const memory = free.memory - (free.nodes - 1) * quantityToNumber(machine?.memory);
   const instances = (machine && (await inotifyLimit())) ?? Number.POSITIVE_INFINITY;
-  const counts: SlotCount[] = [];
-  let containers = 0;
-  for (const network of networks) {
-    const graph = await peakGraph(await planFor(chosen, network), (image) => image);
-    const requirements = resourceRequirementsOf(graph);
-    counts.push(slotsByRequests(requirements, { ...free, memory }));
-    containers = Math.max(containers, requirements.containers);
-  }
+  const requirementsOf = async (experiments: readonly LoadedExperiment[]): Promise<ResourceRequirements[]> => {
+    const all = [];
+    for (const one of experiments)
+      all.push(resourceRequirementsOf(await peakGraph(await planFor(chosen, one), (image) => image)));
+    return all;
+  };
+  const written = await requirementsOf(networks);
+  const countOf = (copies: readonly ResourceRequirements[]): SlotCount =>
+    fewest(copies.map((copy, index) => slotsByRequests(copy, { ...free, memory }, written[index])));
+  const containers = Math.max(...written.map((one) => one.containers));
   return {
-    byRequests: fewest(counts),
+    byRequests: countOf(written),
+    byLowerRequests: async (cores) => countOf(await requirementsOf(networks.map((one) => inSlot(one, 2, cores)))),
     byInotify: slotsByInotify(containers, free.nodes, instances),
     unrequestedCores: free.cpu,
     machineCores: machine && quantityToNumber(machine.cpu),

@@ -18,7 +18,7 @@ import type { Session } from "../../session.ts";
 import { slotName } from "./slot-names.ts";
 import { SlotPool } from "./slot-pool.ts";
 import { SlotProgress } from "./slot-progress.ts";
-import { runAndResize, type SlotRequest } from "./slot-sizing.ts";
+import { runAndResize, type SlotRequest, type SlotSize } from "./slot-sizing.ts";
 import type { Slot } from "./stack-runs.ts";
 
 /** A repetition must not hide a violation, so a run that found one always counts. */
@@ -33,6 +33,7 @@ export class ClusterSlots {
   readonly #session: Session;
   readonly #slots = new Map<number, Slot>();
   #isSized: boolean;
+  #maxCpuRequest: number | undefined;
 
   constructor(request: SlotRequest, locks: StackLocks, session: Session) {
     const { reporter, signals } = session;
@@ -76,6 +77,7 @@ export class ClusterSlots {
       session: { ...this.#session, reporter: this.progress.reporterOf(number) },
       locks: this.#locks,
       networksBeside: () => this.pool.networksBeside(number),
+      maxCpuRequest: this.#maxCpuRequest,
       execute: (request) => this.#execute(number, request),
     };
     this.#slots.set(number, slot);
@@ -89,13 +91,16 @@ export class ClusterSlots {
   }
 
   async #execute(slot: number, request: RunRequest): Promise<RunOutcome> {
-    const { pool } = this;
+    const resize = ({ slots, maxCpuRequest }: SlotSize): void => {
+      this.#maxCpuRequest = maxCpuRequest;
+      this.pool.resize(slots);
+    };
     const execute = () => executeRun(request);
     const isFirst = !this.#isSized;
     this.#isSized = true;
     try {
       const { reporter } = this.#session;
-      const outcome = await (isFirst ? runAndResize(this.#request, { pool, reporter }, request, execute) : execute());
+      const outcome = await (isFirst ? runAndResize(this.#request, { resize, reporter }, request, execute) : execute());
       this.progress.finishRun(slot);
       return outcome;
     } catch (error) {

@@ -2,6 +2,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { CoreV1Api } from "@kubernetes/client-node";
 import { z } from "zod";
+import { runsNetworkPrograms } from "../../../schema/network/member-pods.ts";
 import { sum } from "../../../targets/preflight/resource-requirements.ts";
 
 type UsageApi = Pick<CoreV1Api, "listNamespacedPod" | "connectGetNodeProxyWithPath">;
@@ -9,11 +10,18 @@ type UsageApi = Pick<CoreV1Api, "listNamespacedPod" | "connectGetNodeProxyWithPa
 const statsSchema = z.object({
   pods: z.array(
     z.object({
-      podRef: z.object({ namespace: z.string() }),
+      podRef: z.object({ name: z.string(), namespace: z.string() }),
       cpu: z.object({ usageNanoCores: z.number().optional() }).optional(),
     }),
   ),
 });
+
+export interface CpuUsage {
+  /** The cores of all pods in the namespace. */
+  readonly total: number;
+  /** The cores of the network's busiest pod. */
+  readonly busiestPod: number;
+}
 
 /**
  * Samples the cores that the pods in a namespace use, until `stop` is aborted.
@@ -26,8 +34,8 @@ export async function watchCpuUsage(
   namespace: string,
   stop: AbortSignal,
   intervalMs = 5_000,
-): Promise<number> {
-  const samples: number[] = [];
+): Promise<CpuUsage> {
+  const samples: CpuUsage[] = [];
   let failure: unknown = new Error("the kubelets report no CPU usage");
   while (!stop.aborted) {
     try {
@@ -37,17 +45,26 @@ export async function watchCpuUsage(
     }
     await delay(intervalMs, undefined, { signal: stop }).catch(() => undefined); // An abort ends the loop.
   }
-  const used = Math.max(0, ...samples.slice(-3));
-  if (used === 0) throw failure;
-  return used;
+  const highest = (figure: keyof CpuUsage): number => Math.max(0, ...samples.slice(-3).map((one) => one[figure]));
+  if (highest("total") === 0) throw failure;
+  return { total: highest("total"), busiestPod: highest("busiestPod") };
 }
 
-async function readCpuUsage(api: UsageApi, namespace: string): Promise<number> {
+async function readCpuUsage(api: UsageApi, namespace: string): Promise<CpuUsage> {
   const { items } = await api.listNamespacedPod({ namespace });
   const nodes = new Set(items.flatMap(({ spec }) => spec?.nodeName ?? []));
   const answers: unknown[] = await Promise.all(
     [...nodes].map((name) => api.connectGetNodeProxyWithPath({ name, path: "stats/summary" })),
   );
-  const pods = answers.flatMap((answer) => statsSchema.parse(answer).pods);
-  return sum(pods.map(({ podRef, cpu }) => (podRef.namespace === namespace ? (cpu?.usageNanoCores ?? 0) : 0))) / 1e9;
+  const pods = answers
+    .flatMap((answer) => statsSchema.parse(answer).pods)
+    .filter(({ podRef }) => podRef.namespace === namespace)
+    .map(({ podRef, cpu }) => ({ name: podRef.name, cores: (cpu?.usageNanoCores ?? 0) / 1e9 }));
+  const ofNetwork = new Set(
+    items.flatMap(({ metadata }) => (runsNetworkPrograms(metadata?.labels) ? metadata?.name : [])),
+  );
+  return {
+    total: sum(pods.map(({ cores }) => cores)),
+    busiestPod: Math.max(0, ...pods.flatMap(({ name, cores }) => (ofNetwork.has(name) ? cores : []))),
+  };
 }

@@ -28,11 +28,15 @@ const gibibytes = (bytes: number): string => `${(bytes / 2 ** 30).toFixed(1)} Gi
 /**
  * Returns how many networks Kubernetes can schedule completely. With more, a waiting pod of one slot could take the place of
  * a member that another slot has just killed.
+ *
+ * @param first The requirements of the first slot, if it requests more CPU than the others
  */
 export function slotsByRequests(
   needs: ResourceRequirements,
   free: Pick<FreeCapacity, "cpu" | "memory" | "pods" | "nodes" | "storageClasses">,
+  first: ResourceRequirements = needs,
 ): SlotCount {
+  const cpuOf = ({ pods }: ResourceRequirements): number => sum(pods.map(({ cpu }) => cpu));
   const pods = needs.pods.flatMap((pod) =>
     pod.workload.startsWith("DaemonSet") ? Array.from({ length: free.nodes }, () => pod) : [pod],
   );
@@ -42,7 +46,7 @@ export function slotsByRequests(
   });
   const attachments = usedStorageClasses(needs, free).flatMap((storageClass) => storageClass.attachments ?? []);
   return fewest([
-    count(sum(pods.map(({ cpu }) => cpu)), free.cpu, cores),
+    count(sum(pods.map(({ cpu }) => cpu)), free.cpu - (cpuOf(first) - cpuOf(needs)), cores),
     count(sum(pods.map(({ memory }) => memory)), free.memory, gibibytes),
     count(pods.length, free.pods, (value) => `${value} pods`),
     ...attachments.map((available) => count(needs.volumes.length, available, (value) => `${value} volumes`)),
@@ -62,6 +66,13 @@ export const slotsByUsage = (used: number, free: number): SlotCount => ({
   slots: timesIn(plannedShare * free, used + overheadCores),
   reason: `a run used ${cores(used)} of the ${cores(free)} that are free`,
 });
+
+/** A request is this multiple of the steady use, and at least `leastCores`. */
+const requestHeadroom = { factor: 1.5, leastCores: 0.02 };
+
+/** Returns the CPU request that is enough for every container of a network whose busiest pod uses these cores, in steps of 10m. */
+export const requestFor = (busiestCores: number): number =>
+  Math.max(requestHeadroom.leastCores, Math.ceil(100 * requestHeadroom.factor * busiestCores) / 100);
 
 /**
  * Estimates of the inotify instances in use. With cgroup v2, containerd takes one for each container. A second one

@@ -12,7 +12,7 @@ export type TaskSource = (slot: number) => Task | undefined;
 
 export interface SlotPoolOptions {
   readonly reporter: Pick<Reporter, "info" | "warn">;
-  /** Removes the network of a slot that is above the limit. */
+  /** Removes the network of a slot that is above the limit, or is no longer needed. */
   readonly release?: (slot: number) => Promise<void>;
   /** True if runs that are invalid for lack of CPU lower the limit. */
   readonly followsCpu?: boolean;
@@ -94,7 +94,7 @@ export class SlotPool {
 
   #fill(source: TaskSource): void {
     const surplus = [...this.#occupied].filter((slot) => slot > this.#limit);
-    for (const slot of surplus.filter((one) => !this.#busy.has(one))) this.#start(slot, () => this.#release(slot));
+    for (const slot of surplus.filter((one) => !this.#busy.has(one))) this.#start(slot, () => this.release(slot));
     // A run that started beside the surplus networks would meet the same shortage again.
     if (surplus.length > 0) return;
     const allowed = Array.from({ length: this.#limit }, (_, index) => index + 1);
@@ -119,7 +119,8 @@ export class SlotPool {
       });
   }
 
-  async #release(slot: number): Promise<void> {
+  /** Removes the network of a slot. Only the work of that slot may call it. */
+  async release(slot: number): Promise<void> {
     await this.#options.release?.(slot);
     this.#occupied.delete(slot);
   }

@@ -5,6 +5,7 @@ import { plural } from "../../../analysis/report/format.ts";
 import { namespaceOf } from "../../../components/names.ts";
 import type { LoadedExperiment } from "../../../schema/load.ts";
 import { topologySelectorsOf } from "../../../schema/placement/declared-zones.ts";
+import { formatCpu } from "../../../schema/units.ts";
 import { apiErrorText, coreApi, kubeConfigOf } from "../../../targets/kube-client.ts";
 import type { Reporter } from "../../events.ts";
 import { withStoredOptions } from "../../network/pulumi/find-stack.ts";
@@ -13,9 +14,8 @@ import { chooseTarget } from "../../run/prepare/target.ts";
 import type { RunRequest } from "../../run/request.ts";
 import type { Parallelism, TargetOptions } from "../../session.ts";
 import { type ClusterRoom, readClusterRoom } from "./cluster-room.ts";
-import { watchCpuUsage } from "./cpu-usage.ts";
-import { autoMaximum, fewest, type SlotCount, slotsByUsage } from "./slot-count.ts";
-import type { SlotPool } from "./slot-pool.ts";
+import { type CpuUsage, watchCpuUsage } from "./cpu-usage.ts";
+import { autoMaximum, fewest, requestFor, type SlotCount, slotsByUsage } from "./slot-count.ts";
 import { deploymentKeyOf } from "./stack-runs.ts";
 
 export interface SlotRequest {
@@ -36,18 +36,33 @@ export function whyAlone({ experiment }: LoadedExperiment, parallel: Parallelism
   return undefined;
 }
 
+/** The number of slots, and the highest CPU request in the copies of the network if they need a lower one to fit. */
+export interface SlotSize extends SlotCount {
+  readonly maxCpuRequest?: number;
+}
+
+interface Sized {
+  resize(size: SlotSize): void;
+  readonly reporter: Pick<Reporter, "info" | "warn">;
+}
+
 /** Executes the first run of a command. It resizes the pool before that run, or after it with `auto`. */
 export async function runAndResize(
   { parallel, experiments, options }: SlotRequest,
-  { pool, reporter }: { readonly pool: SlotPool; readonly reporter: Pick<Reporter, "info" | "warn"> },
+  { reporter, ...pool }: Sized,
   request: RunRequest,
   execute: () => Promise<RunOutcome>,
 ): Promise<RunOutcome> {
-  const resize = ({ slots, reason }: SlotCount): void => {
+  const resize = (size: SlotSize): void => {
+    const { slots, reason, maxCpuRequest } = size;
     const using = `using ${plural(slots, "slot")}`;
     if (parallel === "auto") reporter.info(`${using}: ${reason}`);
     else if (slots < parallel) reporter.warn(`${using} instead of ${parallel}: ${reason}`);
-    pool.resize(slots);
+    if (maxCpuRequest !== undefined)
+      reporter.info(
+        `the containers in the other slots request at most ${formatCpu(maxCpuRequest)} of CPU, which covers their measured use`,
+      );
+    pool.resize(size);
   };
   const [reason] = experiments.flatMap((loaded) => whyAlone(loaded, parallel) ?? []);
   if (reason !== undefined) {
@@ -70,14 +85,23 @@ export async function runAndResize(
   const api = coreApi(kubeConfigOf(request.target.connection));
   const usage = watchCpuUsage(api, namespaceOf(request.loaded.experiment.name), ended.signal).catch(apiErrorText);
   const outcome = await execute().finally(() => ended.abort());
-  resize(fewest([autoMaximum, room.byRequests, room.byInotify, measuredCount(await usage, room, outcome)]));
+  resize(await measuredSize(await usage, room, outcome));
   return outcome;
 }
 
-/** @param used The cores that the run used, or the reason why they are unknown */
-function measuredCount(used: number | string, room: ClusterRoom, { analysis }: RunOutcome): SlotCount {
-  if (typeof used === "string")
-    return { slots: 1, reason: `the CPU usage of the run is unknown (${used}); pass a number to --parallel` };
+/** @param usage The CPU that the run used, or the reason why it is unknown */
+async function measuredSize(usage: CpuUsage | string, room: ClusterRoom, outcome: RunOutcome): Promise<SlotSize> {
+  if (typeof usage === "string")
+    return { slots: 1, reason: `the CPU usage of the run is unknown (${usage}); pass a number to --parallel` };
+  const limits = [autoMaximum, room.byInotify, countByUsage(usage.total, room, outcome)];
+  const asWritten = fewest([...limits, room.byRequests]);
+  if (asWritten.slots === fewest(limits).slots) return asWritten;
+  const maxCpuRequest = requestFor(usage.busiestPod);
+  const lowered = fewest([...limits, await room.byLowerRequests(maxCpuRequest)]);
+  return lowered.slots > asWritten.slots ? { ...lowered, maxCpuRequest } : asWritten;
+}
+
+function countByUsage(used: number, room: ClusterRoom, { analysis }: RunOutcome): SlotCount {
   const { machineCores, unrequestedCores } = room;
   if (machineCores === undefined) return slotsByUsage(used, unrequestedCores);
   // Requests do not show what the control plane and the user's other programs take from this machine.

@@ -30,6 +30,7 @@ export const deploymentKeyOf = ({ experiment }: Pick<LoadedExperiment, "experime
   JSON.stringify([
     versionsOf(experiment),
     experiment.placement,
+    experiment.maxCpuRequest,
     experiment.observe,
     changesLinks(experiment),
     holdsMembers(experiment),
@@ -51,6 +52,8 @@ export interface Slot {
   readonly session: Session;
   readonly locks: StackLocks;
   readonly networksBeside: () => number;
+  /** Lowers the requests of the slot's copy of the network. */
+  readonly maxCpuRequest?: number | undefined;
   execute(request: RunRequest): Promise<RunOutcome>;
 }
 
@@ -102,9 +105,9 @@ export class StackRuns {
 
   /** Prepares the stack for a run of an experiment and returns the run's inputs. */
   async prepareRun(written: LoadedExperiment, run: string): Promise<RunRequest> {
-    const { session, number, networksBeside } = this.slot;
+    const { session, number, networksBeside, maxCpuRequest } = this.slot;
     session.signals.command.throwIfAborted();
-    const loaded = inSlot(written, number);
+    const loaded = inSlot(written, number, maxCpuRequest);
     const reused = this.isDeployed(written) ? this.#opened : undefined;
     await reused?.stack.configure(await programConfig(loaded));
     const { stack, target } = reused ?? (await this.#setUp(written, this.options.refusal));
@@ -113,8 +116,8 @@ export class StackRuns {
   }
 
   async #setUp(written: LoadedExperiment, refusal: Error | undefined): Promise<ReadyStack> {
-    const { session, number, locks } = this.slot;
-    const loaded = inSlot(written, number);
+    const { session, number, locks, maxCpuRequest } = this.slot;
+    const loaded = inSlot(written, number, maxCpuRequest);
     const { claim, destroy, later = [], ...options } = await withStoredOptions(written.experiment.name, this.options);
     const slotOf = number > 1 || destroy ? stackName(written.experiment.name, options) : undefined;
     // A further slot names its target, so that only the first one reports the choice.

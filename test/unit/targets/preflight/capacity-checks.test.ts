@@ -129,10 +129,10 @@ describe("the capacity checks", () => {
     const checkWithout = (cpu: number) =>
       capacityChecks(needs, { ...capacity, cpu: total - cpu }).find(({ name }) => name === "room");
     expect(checkWithout(0.05)?.fix.replaceAll(/, \d+ MiB/g, "")).toContain(
-      "The network requests 0.13 CPU; the connector 0.20 CPU; Orrery's own pods (setup, conductor, fault agent, drivers) 0.36 CPU.",
+      "The network requests 0.13 CPU; the connector 0.10 CPU; Orrery's own pods (setup, conductor, fault agent, drivers) 0.13 CPU.",
     );
     expect(checkWithout(0.05)?.fix).toMatch(/\. Lower the members' `cpu` or their number, or network.connector.cpu/);
-    expect(checkWithout(0.2)?.fix).toMatch(/\. Lower the members' `cpu` or their number, and network.connector.cpu/);
+    expect(checkWithout(0.15)?.fix).toMatch(/\. Lower the members' `cpu` or their number, and network.connector.cpu/);
     expect(checkWithout(total - 0.01)?.fix).toMatch(/\. Smaller members are not enough/);
   });
 

@@ -3,6 +3,7 @@ import { watchCpuUsage } from "../../../../../engine/studies/slots/cpu-usage.ts"
 import {
   autoMaximum,
   fewest,
+  requestFor,
   slotsByInotify,
   slotsByRequests,
   slotsByUsage,
@@ -41,24 +42,43 @@ test.each([
   expect(fewest([autoMaximum, slotsByUsage(used, cores)]).slots).toBe(slots);
 });
 
-/** Watches a network whose only pod uses these cores, one after the other. */
-function usageOf(readings: (number | Error)[]): Promise<number> {
+test("copies with lower requests share the room that the first slot leaves", () => {
+  const copy = { ...needs, pods: [{ ...member, cpu: 0.2 }] };
+  expect(slotsByRequests(copy, { ...free, cpu: 2 }, needs).slots).toBe(6);
+});
+
+test.each([
+  [0, 0.02],
+  [0.041, 0.07],
+  [2, 3],
+])("a pod that uses %f cores needs a request of %f", (used, request) => {
+  expect(requestFor(used)).toBe(request);
+});
+
+/** Watches a network whose driver uses these cores, one after the other, and whose member uses a quarter as many. */
+function usageOf(readings: (number | Error)[]) {
   const stop = new AbortController();
-  const podIn = (namespace: string, cores: number) => ({ podRef: { namespace }, cpu: { usageNanoCores: cores * 1e9 } });
+  const podIn = (namespace: string, name: string, cores: number) => ({
+    podRef: { namespace, name },
+    cpu: { usageNanoCores: cores * 1e9 },
+  });
+  const metadata = { name: "member", labels: { "app.kubernetes.io/component": "network" } };
   const api = {
-    listNamespacedPod: async () => ({ items: [{ spec: { nodeName: "a" } }] }),
+    listNamespacedPod: async () => ({ items: [{ metadata, spec: { nodeName: "a" } }] }),
     async connectGetNodeProxyWithPath() {
       const reading = readings.shift() ?? 0;
       if (readings.length === 0) stop.abort();
       if (reading instanceof Error) throw reading;
-      return { pods: [podIn("own", reading), podIn("other", 9)] };
+      return {
+        pods: [podIn("own", "driver", reading), podIn("own", "member", reading / 4), podIn("other", "member", 9)],
+      };
     },
   };
   return watchCpuUsage(api as never, "own", stop.signal, 0);
 }
 
 test("the usage of a run excludes its deployment and other namespaces", async () => {
-  expect(await usageOf([2, new Error("timeout"), 0.4, 0.5, 0.1])).toBe(0.5);
+  expect(await usageOf([2, new Error("timeout"), 0.4, 0.5, 0.1])).toEqual({ total: 0.625, busiestPod: 0.125 });
 });
 
 test("a usage that cannot be read is not taken for zero", async () => {
