@@ -175,5 +175,7 @@ export const readinessPeriod = (members: number): number => (members <= 100 ? 1 
 
 /** Returns an environment variable that holds the pod's name. */
 export const podNameVariable = (name: string) => ({ name, valueFrom: { fieldRef: { fieldPath: "metadata.name" } } });
+/** Returns an environment variable that holds the pod's UID. */
+export const podUidVariable = (name: string) => ({ name, valueFrom: { fieldRef: { fieldPath: "metadata.uid" } } });
 /** Returns an environment variable that holds the name of the pod's node. */
 export const nodeNameVariable = (name: string) => ({ name, valueFrom: { fieldRef: { fieldPath: "spec.nodeName" } } });

@@ -10,6 +10,7 @@ import {
   containerPorts,
   nodeNameVariable,
   podOf,
+  podUidVariable,
   readOnlyMounts,
   resources,
   secretVolume,
@@ -172,7 +173,7 @@ export const agentPod = (
         name: agentName,
         image: target.images(agentName),
         args: agentArguments,
-        env: [nodeNameVariable("ORRERY_NODE")],
+        env: [nodeNameVariable("ORRERY_NODE"), podUidVariable("ORRERY_POD_UID")],
         ports: containerPorts({ control: agentPort }),
         securityContext: {
           runAsUser: 0,

@@ -2,7 +2,7 @@ import { unshapedLink } from "../../schema/links/links.ts";
 import type { ClusterTarget } from "../cluster-target.ts";
 import { expiryAnnotation, selectorOf } from "../kubernetes/labels.ts";
 import { securityLabels } from "../kubernetes/namespace.ts";
-import { containerOf, resources } from "../kubernetes/pod.ts";
+import { containerOf, podUidVariable, resources } from "../kubernetes/pod.ts";
 import { agentName, agentNamespaceOf, namespaceOf } from "../names.ts";
 import { agentPod, agentPort } from "./fault-agents.ts";
 
@@ -45,7 +45,7 @@ export function linkTrialObjects(id: string, token: string, images: ClusterTarge
     command: ["/bin/sh", "-c", script],
     env: [
       { name: "TOKEN", valueFrom: { secretKeyRef: { name: agentName, key: "token" } } },
-      { name: "POD_UID", valueFrom: { fieldRef: { fieldPath: "metadata.uid" } } },
+      podUidVariable("POD_UID"),
       { name: "POD_IP", valueFrom: { fieldRef: { fieldPath: "status.podIP" } } },
     ],
     resources: resources(0.01, 16 * 2 ** 20, 0.5),

@@ -585,7 +585,9 @@ graph:
             automountServiceAccountToken: false
             containers:
               - args: [--port, "8075", --probe-port, "8076", --token-file, /run/orrery/token/token]
-                env: [{name: ORRERY_NODE, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}]
+                env:
+                  - {name: ORRERY_NODE, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
+                  - {name: ORRERY_POD_UID, valueFrom: {fieldRef: {fieldPath: metadata.uid}}}
                 image: orrery.dev/fault-agent:0123456789ab
                 imagePullPolicy: IfNotPresent
                 name: fault-agent

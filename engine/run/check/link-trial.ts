@@ -83,6 +83,7 @@ const responsesSchema = z.tuple([z.object({ problem: z.string().nullable() }), s
  */
 function interpretResponses(text: string): LinkTrial {
   const unexpected = unknownResult(`the agent answered ${text.trim().replaceAll("\n", " ") || "nothing"}`);
+  const failed = (problem: string) => unknownResult(`the agent could not change a link: ${problem}`);
   let responses: z.output<typeof responsesSchema>;
   try {
     responses = responsesSchema.parse(JSON.parse(`[${text.trim().replaceAll("\n", ",")}]`));
@@ -93,9 +94,10 @@ function interpretResponses(text: string): LinkTrial {
   // Strip the agent's advice about privileges, because the pod already has them.
   if (hello.problem !== null) return { outcome: "no-queue", reason: hello.problem.replace(/\. Give the agent .*/, "") };
   if (cut.problems === undefined || duplication.problems === undefined) return unexpected;
-  if (Object.keys(cut.problems).length > 0) return unexpected;
+  const [cutProblem] = Object.values(cut.problems);
+  if (cutProblem !== undefined) return failed(cutProblem);
   const [reason] = Object.values(duplication.problems);
   if (reason === undefined) return { outcome: "supported" };
   const [code] = Object.values(duplication.codes);
-  return code === "no-duplication" ? { outcome: code, reason } : unexpected;
+  return code === "no-duplication" ? { outcome: code, reason } : failed(reason);
 }

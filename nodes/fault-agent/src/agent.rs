@@ -42,6 +42,8 @@ pub struct Reports {
 pub struct Agent {
     /// The kernel's folder of processes.
     pub processes: PathBuf,
+    /// The UID of the pod in which the agent runs, if it is known.
+    own_pod: Option<String>,
     pub probe_port: u16,
     pub session: Session,
     /// The kernel's way to hand packets over, or what it lacks for that; `None` when only probes are asked for.
@@ -56,6 +58,7 @@ impl Agent {
     pub fn new(settings: &Settings, session: Session) -> Self {
         Self {
             processes: settings.processes.clone(),
+            own_pod: settings.own_pod.clone(),
             probe_port: settings.probe_port,
             session,
             handover: if settings.only_probes {
@@ -146,7 +149,7 @@ impl Agent {
                 .iter()
                 .map(|uid| Ok(((*uid).to_owned(), Namespace::own()?)))
                 .collect(),
-            _ => namespace::find(&self.processes, &uids),
+            _ => namespace::find(&self.processes, &uids, self.own_pod.as_deref()),
         };
         let mut found = found.map_err(|error| {
             format!(

@@ -41,10 +41,16 @@ impl Namespace {
 
 /// Finds the pods of these UIDs by the control groups of all processes. Pods without a sandbox, and those that use the
 /// node's network, are left out.
-pub fn find(processes: &Path, uids: &[&str]) -> io::Result<BTreeMap<String, Namespace>> {
+///
+/// With cgroup v2, an unprivileged container sees the paths of control groups relative to its own. The paths in its own
+/// pod then lack the UID, so the caller must name that pod.
+pub fn find(processes: &Path, uids: &[&str], own_pod: Option<&str>) -> io::Result<BTreeMap<String, Namespace>> {
     let mut found = BTreeMap::new();
     if uids.is_empty() {
         return Ok(found);
+    }
+    if let Some(uid) = own_pod.filter(|uid| uids.contains(uid)) {
+        found.insert(uid.to_owned(), Namespace::own()?);
     }
     // Where a sandbox hides the first process, pods that use the node's network are not noticed.
     let node = Namespace::of(&processes.join("1")).ok();

@@ -9,6 +9,8 @@ const USAGE: &str = "usage: orrery-fault-agent --node <name> --token-file <path>
 /// Options of the command line.
 pub struct Settings {
     pub node: String,
+    /// The UID of the pod in which the agent runs, if it is known.
+    pub own_pod: Option<String>,
     pub token: String,
     pub port: u16,
     pub probe_port: u16,
@@ -47,6 +49,7 @@ impl Settings {
         }
         Ok(Self {
             node,
+            own_pod: env::var("ORRERY_POD_UID").ok(),
             token,
             port,
             probe_port,
