@@ -101,7 +101,7 @@ func run(kubeconfig, node, address, services, socket string) error {
 	factory.Start(ctx.Done())
 	factory.WaitForCacheSync(ctx.Done())
 	for informer, handler := range map[cache.SharedIndexInformer]cache.ResourceEventHandler{
-		pods:       controller.PodEventHandler,
+		pods:       starts.deferredPasses(),
 		namespaces: controller.NamespaceEventHandler,
 		policies:   controller.NetworkPolicyEventHandler,
 	} {

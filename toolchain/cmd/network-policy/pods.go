@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"encoding/json"
+	"maps"
 	"net/http"
 	"sync"
 	"time"
@@ -26,7 +27,12 @@ type startingPods struct {
 	starting map[types.UID]*startingPod
 	// retry asks for another pass unless the one that runs comes to its end.
 	retry *time.Timer
+	// deferred requests a pass for the changes that no pass has seen yet. It is nil if there are none.
+	deferred *time.Timer
 }
+
+// deferFor is the longest time that a change of a pod waits for a pass.
+const deferFor = 2 * time.Second
 
 // retryAfter is how long a pass may take. The controller says in its log that one has failed, and leaves it at that.
 const retryAfter = 5 * time.Second
@@ -74,10 +80,43 @@ func (p *startingPods) hold(ctx context.Context, pod announcement) error {
 	}
 }
 
+// deferredPasses returns the handler of pod events. A pass costs more with every policy in the cluster, and each new
+// pod asks for its own. Other changes therefore share a later pass.
+func (p *startingPods) deferredPasses() cache.ResourceEventHandler {
+	return cache.ResourceEventHandlerFuncs{
+		AddFunc: func(any) { p.deferPass() },
+		UpdateFunc: func(before, after any) {
+			if affectsRules(before.(*v1.Pod), after.(*v1.Pod)) {
+				p.deferPass()
+			}
+		},
+		DeleteFunc: func(any) { p.deferPass() },
+	}
+}
+
+func affectsRules(before, after *v1.Pod) bool {
+	return before.Status.Phase != after.Status.Phase ||
+		before.Status.PodIP != after.Status.PodIP ||
+		before.Status.HostIP != after.Status.HostIP ||
+		!maps.Equal(before.Labels, after.Labels)
+}
+
+func (p *startingPods) deferPass() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.deferred == nil {
+		p.deferred = time.AfterFunc(deferFor, p.requestPass)
+	}
+}
+
 func (p *startingPods) passBegins() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.retry = time.AfterFunc(retryAfter, p.requestPass)
+	if p.deferred != nil {
+		p.deferred.Stop()
+		p.deferred = nil
+	}
 	for uid, pod := range p.starting {
 		isThere := p.isThere(pod)
 		if pod.used && !isThere {

@@ -2,7 +2,10 @@ package main
 
 import (
 	"sync"
+	"sync/atomic"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	v1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -56,4 +59,32 @@ func TestStart(t *testing.T) {
 	if len(pods.starting) != 0 {
 		t.Error("a pod that is gone is kept")
 	}
+}
+
+// Changes of pods share one pass, and need none if another pass has begun since.
+func TestDeferredPasses(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var requests atomic.Int32
+		pods := &startingPods{requestPass: func() { requests.Add(1) }}
+		pass := func() { pods.passBegins(); pods.passEnds() }
+		expect := func(want int32) {
+			t.Helper()
+			time.Sleep(2 * deferFor)
+			if got := requests.Swap(0); got != want {
+				t.Errorf("%d passes were requested instead of %d", got, want)
+			}
+		}
+		events := pods.deferredPasses()
+		plain, labeled := &v1.Pod{}, &v1.Pod{ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{"a": "b"}}}
+
+		events.OnUpdate(plain, plain)
+		expect(0)
+		events.OnUpdate(plain, labeled)
+		events.OnDelete(labeled)
+		expect(1)
+		pass()
+		events.OnDelete(plain)
+		pass()
+		expect(0)
+	})
 }
