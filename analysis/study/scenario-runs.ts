@@ -57,13 +57,14 @@ export function nextTimingOf(scenario: Scenario, plan: ScenarioPlan, runs: reado
   const { blockGapMetric: metric = "" } = plan;
   const passed = runsOfScenario(baselineScenario, runs).filter(({ verdict }) => verdict === "pass");
   // A lack of CPU lengthens the pauses, which would make the other scenarios more lenient.
-  const baseline = passed.find(({ lackedCpu }) => !lackedCpu) ?? passed[0];
+  const gapOf = ({ record }: StudyRun): number => record.values[plan.blockGapMetric ?? "halt"] ?? 0;
+  const baseline = passed.find(({ lackedCpu }) => !lackedCpu) ?? passed.toSorted((a, b) => gapOf(a) - gapOf(b))[0];
   const measured = Math.ceil((baseline?.record.values[metric] ?? 0) / gapPerScaleMs);
   const scale = Math.max(plan.scale, Math.min(measured, maxMeasuredScale));
   const allowanceMs = allowanceMsOf(scenario, runs);
   const invalid = runsOfScenario(scenario.name, runs).filter(({ verdict }) => verdict === "invalid");
   const attempts = 1 + invalid.filter((run) => !hasSlowRestart(run)).length;
-  const usualGapMs = baseline && Math.max(1, Math.ceil(baseline.record.values[plan.blockGapMetric ?? "halt"] ?? 0));
+  const usualGapMs = baseline && Math.max(1, Math.ceil(gapOf(baseline)));
   return { scale, afterMs: Math.round(attempts * (allowanceMs + recoveredLoadMs * scale)), usualGapMs };
 }
 

@@ -51,6 +51,7 @@ async function executeStages(host: RunHost, request: HostedRun & Redacted): Prom
     const conductor = createConductorClient(connection, loaded.experiment.name, run, await host.rootSecret());
     const loadStarted = new AbortController();
     loadStarted.signal.addEventListener("abort", () => {
+      request.onLoadStarted?.();
       void reportIngressRoutes(kubeConfigOf(connection), loaded.experiment, reporter);
     });
     // The judge loads while the drivers start. The later import reports any error.

@@ -41,6 +41,8 @@ export interface RunContext extends Session {
   readonly isDestroyedAfter?: (summary: Summary) => boolean;
   /** Returns the highest number of other networks that the command has had during the run. */
   readonly networksBeside?: () => number;
+  /** Called when the drivers have joined. */
+  readonly onLoadStarted?: () => void;
 }
 
 /** A run id that sorts by time: `20261121-101500`, UTC. */

@@ -91,21 +91,24 @@ export class ClusterSlots {
   }
 
   async #execute(slot: number, request: RunRequest): Promise<RunOutcome> {
+    let hasResized = false;
     const resize = ({ slots, maxCpuRequest }: SlotSize): void => {
+      hasResized = true;
       this.#maxCpuRequest = maxCpuRequest;
       this.pool.resize(slots);
     };
-    const execute = () => executeRun(request);
     const isFirst = !this.#isSized;
     this.#isSized = true;
     try {
       const { reporter } = this.#session;
-      const outcome = await (isFirst ? runAndResize(this.#request, { resize, reporter }, request, execute) : execute());
+      const outcome = await (isFirst
+        ? runAndResize(this.#request, { resize, reporter }, request, executeRun)
+        : executeRun(request));
       this.progress.finishRun(slot);
       return outcome;
     } catch (error) {
       // The next run provides the measurement instead.
-      if (isFirst && this.#request.parallel === "auto") this.#isSized = false;
+      if (isFirst && !hasResized && this.#request.parallel === "auto") this.#isSized = false;
       throw error;
     }
   }

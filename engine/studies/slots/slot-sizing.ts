@@ -6,6 +6,7 @@ import { namespaceOf } from "../../../components/names.ts";
 import type { LoadedExperiment } from "../../../schema/load.ts";
 import { topologySelectorsOf } from "../../../schema/placement/declared-zones.ts";
 import { formatCpu } from "../../../schema/units.ts";
+import { levelsOf } from "../../../schema/workload/rate-over-time.ts";
 import { apiErrorText, coreApi, kubeConfigOf } from "../../../targets/kube-client.ts";
 import type { Reporter } from "../../events.ts";
 import { withStoredOptions } from "../../network/pulumi/find-stack.ts";
@@ -15,6 +16,7 @@ import type { RunRequest } from "../../run/request.ts";
 import type { Parallelism, TargetOptions } from "../../session.ts";
 import { type ClusterRoom, readClusterRoom } from "./cluster-room.ts";
 import { type CpuUsage, watchCpuUsage } from "./cpu-usage.ts";
+import { type LocalUsage, measureLocalUsage } from "./local-usage.ts";
 import { autoMaximum, fewest, requestFor, type SlotCount, slotsByUsage } from "./slot-count.ts";
 import { deploymentKeyOf } from "./stack-runs.ts";
 
@@ -41,17 +43,19 @@ export interface SlotSize extends SlotCount {
   readonly maxCpuRequest?: number;
 }
 
+type Execute = (request: RunRequest) => Promise<RunOutcome>;
+
 interface Sized {
   resize(size: SlotSize): void;
   readonly reporter: Pick<Reporter, "info" | "warn">;
 }
 
-/** Executes the first run of a command. It resizes the pool before that run, or after it with `auto`. */
+/** Executes the first run of a command. It resizes the pool before that run, or during it with `auto`. */
 export async function runAndResize(
   { parallel, experiments, options }: SlotRequest,
   { reporter, ...pool }: Sized,
   request: RunRequest,
-  execute: () => Promise<RunOutcome>,
+  execute: Execute,
 ): Promise<RunOutcome> {
   const resize = (size: SlotSize): void => {
     const { slots, reason, maxCpuRequest } = size;
@@ -67,7 +71,7 @@ export async function runAndResize(
   const [reason] = experiments.flatMap((loaded) => whyAlone(loaded, parallel) ?? []);
   if (reason !== undefined) {
     resize({ slots: 1, reason });
-    return await execute();
+    return await execute(request);
   }
   const chosen = await chooseTarget(await withStoredOptions(request.loaded.experiment.name, options));
   const networks = new Map(
@@ -79,32 +83,66 @@ export async function runAndResize(
     const slots = addsNodes ? parallel : Math.min(parallel, room.byRequests.slots);
     if (slots > room.byInotify.slots) reporter.warn(`log lines may be lost: ${room.byInotify.reason}`);
     resize({ ...room.byRequests, slots });
-    return await execute();
+    return await execute(request);
   }
-  const ended = new AbortController();
+  return await runAndMeasure(request, execute, room, resize);
+}
+
+/** A run that turns out to use this multiple of its first sample sizes the pool again. */
+const correctedGrowth = 1.5;
+
+/** Executes a run, and sizes the pool as soon as the run's use of CPU is known. */
+async function runAndMeasure(
+  request: RunRequest,
+  execute: Execute,
+  room: ClusterRoom,
+  resize: (size: SlotSize) => void,
+) {
+  const { name, faults, workload } = request.loaded.experiment;
   const api = coreApi(kubeConfigOf(request.target.connection));
-  const usage = watchCpuUsage(api, namespaceOf(request.loaded.experiment.name), ended.signal).catch(apiErrorText);
-  const outcome = await execute().finally(() => ended.abort());
-  resize(await measuredSize(await usage, room, outcome));
+  const ended = new AbortController();
+  const sizeEarly = async (): Promise<LocalUsage | undefined> => {
+    // If the cluster refuses a request here, the kubelets' figures decide, or their watcher reports the error.
+    const usage = await measureLocalUsage(api, namespaceOf(name)).catch(() => undefined);
+    if (usage === undefined || ended.signal.aborted) return undefined;
+    resize(await measuredSize(usage, usage.busyShare, room));
+    return usage;
+  };
+  // A short sample stands for the whole run only if nothing is planned to change.
+  const isSteady = faults.length === 0 && typeof levelsOf(workload.arrival, workload.phases) === "number";
+  let sample: Promise<LocalUsage | undefined> | undefined;
+  const onLoadStarted = (): void => {
+    if (isSteady && room.machineCores !== undefined) sample = sizeEarly();
+    sample?.catch(() => undefined); // The error is thrown when the run has ended.
+  };
+  const watched = watchCpuUsage(api, namespaceOf(name), ended.signal).catch(apiErrorText);
+  const outcome = await execute({ ...request, onLoadStarted }).finally(async () => {
+    ended.abort();
+    await sample;
+  });
+  const [early, usage] = await Promise.all([sample, watched]);
+  if (typeof usage === "string") {
+    const reason = `the CPU usage of the run is unknown (${usage}); pass a number to --parallel`;
+    if (early === undefined) resize({ slots: 1, reason });
+  } else if (early === undefined || usage.total > correctedGrowth * early.total) {
+    const busyShare = early?.busyShare ?? usualNodeBusyShare(outcome.analysis.data);
+    resize(await measuredSize(usage, busyShare, room, early?.total));
+  }
   return outcome;
 }
 
-/** @param usage The CPU that the run used, or the reason why it is unknown */
-async function measuredSize(usage: CpuUsage | string, room: ClusterRoom, outcome: RunOutcome): Promise<SlotSize> {
-  if (typeof usage === "string")
-    return { slots: 1, reason: `the CPU usage of the run is unknown (${usage}); pass a number to --parallel` };
-  const limits = [autoMaximum, room.byInotify, countByUsage(usage.total, room, outcome)];
-  const asWritten = fewest([...limits, room.byRequests]);
+/**
+ * @param busyShare The share of the time in which the machine was busy
+ * @param includedCores The part of the busy time that the run caused
+ */
+async function measuredSize(usage: CpuUsage, busyShare: number, room: ClusterRoom, includedCores = usage.total) {
+  const { machineCores, unrequestedCores } = room;
+  // Requests do not show what the control plane and the user's other programs take from this machine.
+  const freeCores = machineCores && Math.min(machineCores, machineCores * (1 - busyShare) + includedCores);
+  const limits = [autoMaximum, room.byInotify, slotsByUsage(usage.total, freeCores ?? unrequestedCores)];
+  const asWritten: SlotSize = fewest([...limits, room.byRequests]);
   if (asWritten.slots === fewest(limits).slots) return asWritten;
   const maxCpuRequest = requestFor(usage.busiestPod);
   const lowered = fewest([...limits, await room.byLowerRequests(maxCpuRequest)]);
   return lowered.slots > asWritten.slots ? { ...lowered, maxCpuRequest } : asWritten;
-}
-
-function countByUsage(used: number, room: ClusterRoom, { analysis }: RunOutcome): SlotCount {
-  const { machineCores, unrequestedCores } = room;
-  if (machineCores === undefined) return slotsByUsage(used, unrequestedCores);
-  // Requests do not show what the control plane and the user's other programs take from this machine.
-  const idleCores = machineCores * (1 - usualNodeBusyShare(analysis.data));
-  return slotsByUsage(used, Math.min(machineCores, idleCores + used));
 }

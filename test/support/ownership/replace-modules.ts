@@ -10,7 +10,6 @@ import { join } from "node:path";
 import type { PulumiOptions } from "../../../engine/network/pulumi/pulumi-command.ts";
 import type { RunOutcome } from "../../../engine/run/judge/judge.ts";
 import type { RunContext, RunRequest } from "../../../engine/run/request.ts";
-import type { SlotPool } from "../../../engine/studies/slots/slot-pool.ts";
 import type { LoadedExperiment } from "../../../schema/load.ts";
 import type { LockOptions } from "../../../toolchain/lock.ts";
 import { connection, currentProcess, effect, SimulatedCluster } from "./simulated-cluster.ts";
@@ -103,9 +102,14 @@ export const replacements: Record<string, object> = {
   "engine/run/finish": { collectAndJudge: judge, resumeRun: judge },
   "engine/studies/program-digests": { programDigests: async () => ({ kv: "1" }) },
   "engine/studies/slots/slot-sizing": {
-    runAndResize({ parallel }: { parallel: number }, { pool }: { pool: SlotPool }, _: unknown, execute: () => unknown) {
-      pool.resize(parallel);
-      return execute();
+    runAndResize(
+      { parallel }: { parallel: number },
+      pool: { resize(size: object): void },
+      request: unknown,
+      execute: (request: unknown) => unknown,
+    ) {
+      pool.resize({ slots: parallel });
+      return execute(request);
     },
   },
   "engine/save/save-network": { saveNetwork: effect },
