@@ -8,7 +8,7 @@ RUN touch /nothing && mkdir --parents /packages/partial /root-of-image/busybox &
     find /packages -name '*.deb' | xargs sh /link-alternatives.sh /root-of-image
 RUN apt-get install --yes busybox-static && cd /root-of-image && cp /bin/busybox busybox/ && \
     for command in $(busybox --list); do [ -e "busybox/$command" ] || ln -s busybox "busybox/$command"; done && \
-    mkdir --parents bin usr/bin && \
+    mkdir --parents bin usr/bin tmp && chmod 1777 tmp && \
     for path in ${INTERPRETERS}; do [ -L "$path" ] || [ -e "$path" ] || ln -s /busybox/busybox "$path"; done
 ${COMPILE}
 
@@ -16,7 +16,6 @@ FROM scratch
 COPY --from=assemble /root-of-image/ /
 ${FILES}
 ENV PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/busybox
-WORKDIR /tmp
 WORKDIR /
 USER 65532:65532
 ENTRYPOINT ${ENTRYPOINT}

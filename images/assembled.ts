@@ -1,4 +1,4 @@
-import { cp, lstat, mkdir, readdir, realpath, stat, symlink } from "node:fs/promises";
+import { chmod, cp, lstat, mkdir, readdir, realpath, stat, symlink } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { fileInputError, messageOf } from "../schema/errors.ts";
 import { type Assembly, goProgramName, isGoFolder } from "../schema/images/assembled-image.ts";
@@ -102,6 +102,9 @@ export async function placeBusybox(root: string, { home, signal }: ImageBuildCon
     await mkdir(dirname(path), { recursive: true });
     if ((await ifMissing(lstat(path), undefined)) === undefined) await symlink("/busybox/busybox", path);
   }
+  // The pods of a chart may have no volume there.
+  await mkdir(join(root, "tmp"), { recursive: true });
+  await chmod(join(root, "tmp"), 0o1777);
 }
 
 /**

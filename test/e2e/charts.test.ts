@@ -58,7 +58,7 @@ describe.skipIf(!cluster.available)("a network from a Helm chart", () => {
   describeExtended("further defects", () => {
     const one = { target: { ordinals: [3] } };
     test.for([
-      ["keyChangesOnRestart", withFault({ kind: "kill", ...one }), /net-3 .*(identity|validator key|another key)/],
+      ["keyChangesOnRestart", withFault({ kind: "kill", ...one }), /net-3 changed its validator address/],
       ["chainOutsideVolume", withFault({ kind: "kill", target: { share: 1 } }, "30s"), /final block/],
       [
         "livenessNeedsPeer",
