@@ -1,3 +1,4 @@
+import { readFileSync } from "node:fs";
 import { readdir, readFile, realpath } from "node:fs/promises";
 import { isBuiltin } from "node:module";
 import { dirname, join } from "node:path";
@@ -128,7 +129,7 @@ export async function importedPackages(folder: string): Promise<Set<string>> {
   const names = new Set<string>();
   for (const entry of await readdir(folder, { withFileTypes: true, recursive: true })) {
     if (!entry.isFile() || !entry.name.endsWith(".ts") || entry.name.endsWith(".test.ts")) continue;
-    const text = await readFile(join(entry.parentPath, entry.name), "utf8");
+    const text = readFileSync(join(entry.parentPath, entry.name), "utf8");
     for (const name of packageNames(text)) names.add(name);
   }
   return names;

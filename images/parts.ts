@@ -1,11 +1,10 @@
 import { createHash } from "node:crypto";
-import { createReadStream, existsSync } from "node:fs";
-import { cp, mkdir, readdir, readlink, realpath, stat, symlink } from "node:fs/promises";
+import { createReadStream, existsSync, readFileSync, statSync } from "node:fs";
+import { cp, mkdir, readdir, readlink, realpath, symlink } from "node:fs/promises";
 import { createRequire } from "node:module";
 import { basename, dirname, join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { isGoFolder } from "../schema/images/assembled-image.ts";
-import { ifMissing } from "../toolchain/files.ts";
 import { runGoInstall } from "../toolchain/install/go-build.ts";
 import { alternativesScript, unpackedName, unpackPackages } from "../toolchain/install/packages.ts";
 import { sourceRoot } from "../toolchain/source-root.ts";
@@ -35,6 +34,9 @@ const documentation = ["usr/share/doc", "usr/share/man", "usr/share/locale", "us
 
 /** Matches the files of npm packages that are not needed at run time. */
 const unneededFilePattern = /(\.d\.[cm]?ts|\.map|\.md|\.markdown)$|\/(test|tests|\.github)$/;
+
+/** Every preview hashes hundreds of source files. A stream for each would take several times the CPU of one read. */
+const maxUnstreamedBytes = 2 ** 20;
 
 /** Returns false for documentation and test files, which are excluded from images and do not trigger a rebuild. */
 export const isCopiedToImage = (path: string): boolean => !/(\.md|\.test\.ts|_test\.go)$/.test(path);
@@ -214,11 +216,12 @@ function isPackageFile(top: string, path: string): boolean {
  */
 export async function hashTree(path: string, includes = isCopiedToImage): Promise<string> {
   const hash = createHash("sha256");
-  const info = await ifMissing(stat(path), undefined);
+  const info = statSync(path, { throwIfNoEntry: false });
   if (info === undefined) return "none";
   if (info.isFile()) {
     hash.update(`${info.mode & 0o111 ? "x" : "-"}\0`);
-    await pipeline(createReadStream(path), hash, { end: false });
+    if (info.size <= maxUnstreamedBytes) hash.update(readFileSync(path));
+    else await pipeline(createReadStream(path), hash, { end: false });
     return hash.digest("hex");
   }
   if (!info.isDirectory()) return "special file";
