@@ -573,6 +573,8 @@ export const suites = {
     "docs/getting-started/first-experiment.md",
     "test/docker/internet",
   ]),
+  /** The embedded cluster in a virtual machine with systemd, cgroup v2 and AppArmor. */
+  vm: { level: "all", include: ["test/vm/*.test.ts"], covers: ["local/cluster", "nodes/fault-agent", "test/vm"] },
 } as const satisfies Readonly<Record<string, Suite>>;
 
 /** Name of a suite and of its vitest project. */

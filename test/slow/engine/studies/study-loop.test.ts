@@ -25,7 +25,12 @@ async function simulate(study: LoadedStudy, slots: number, { from, followsCpu = 
   const random = uniformRandom(slots);
   const simulated = new SimulatedRuns({ capacity: 2_000, noise: 0.05 });
   const lastVerdicts = new Map<number, string>();
-  const pool = new SlotPool({ reporter, followsCpu, release: async (slot) => void lastVerdicts.delete(slot) });
+  const released: number[] = [];
+  const release = async (slot: number): Promise<void> => {
+    released.push(slot);
+    lastVerdicts.delete(slot);
+  };
+  const pool = new SlotPool({ reporter, followsCpu, release });
   pool.resize(slots);
   const finish = async (step: StudyStep): Promise<StudyRun> => {
     do await tick();
@@ -53,7 +58,14 @@ async function simulate(study: LoadedStudy, slots: number, { from, followsCpu = 
   const record = await (study.scenarios ? runScenarios : runStudy)(study, initial, dependencies);
   expect(new Set(record.runs.map(({ run }) => run)).size).toBe(record.runs.length);
   const rows = record.runs.map(({ settings }) => settings.scenario).filter((name) => name !== "no-fault");
-  return { record, rows, saved, lines, mostAtOnce: Math.max(...saved.map(({ running = [] }) => running.length)) };
+  return {
+    record,
+    rows,
+    saved,
+    lines,
+    released,
+    mostAtOnce: Math.max(...saved.map(({ running = [] }) => running.length)),
+  };
 }
 
 describe("a report card", () => {
@@ -62,6 +74,16 @@ describe("a report card", () => {
     const { record, rows, mostAtOnce } = await simulate(card, slots, { behavior });
     expect(studyHeadline(record)).toBe("13 passed, 2 failed. Failed: wipe, split.");
     expect([rows.length, mostAtOnce]).toEqual([14, Math.min(slots, 14)]);
+  });
+
+  test("destroys the copies that no row is left for, and still repeats an invalid last row", async () => {
+    let attempts = 0;
+    const behavior = (name?: string) =>
+      name === "power-failure" && ++attempts === 1 && ({ verdict: "invalid" } as const);
+    const { record, released } = await simulate(card, 6, { behavior });
+    expect([studyOutcome(record), attempts]).toEqual(["pass", 2]);
+    expect(released.length).toBeGreaterThanOrEqual(4);
+    expect(released).not.toContain(1);
   });
 
   test("runs no fault if the network fails without one", async () => {
