@@ -88,7 +88,8 @@ export async function loaderOf(name: string, args: NetworkInputs, inputs: InputR
     ...Object.fromEntries(Object.entries(env).map(([variable, value]) => [`network.env.${variable}`, value])),
     ...args.set,
   });
-  return (fields, options) => loadKnown(load, overridesOf({ ...Object(own), ...fields }), options);
+  // A field that a run leaves undefined keeps the network's value.
+  return (fields = {}, options) => loadKnown(load, { ...overridesOf(Object(own)), ...overridesOf(fields) }, options);
 }
 
 /** The placeholder for an unknown value is not valid as a number or a list. Such a field keeps the experiment's value. */

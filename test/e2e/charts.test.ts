@@ -108,7 +108,10 @@ function storeSet(name: string, ordinal: string, hosts: readonly string[], spec:
       ...spec,
       serviceName: "store",
       selector: { matchLabels: labels },
-      template: { metadata: { labels }, spec: { containers: [container], volumes } },
+      template: {
+        metadata: { labels },
+        spec: { securityContext: { fsGroup: 65_532 }, containers: [container], volumes },
+      },
       volumeClaimTemplates: [{ metadata: { name: "data" }, spec: claim }],
     },
   };

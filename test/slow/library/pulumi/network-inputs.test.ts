@@ -46,6 +46,13 @@ describe.each<[string, NetworkInputs]>([
   });
 });
 
+test("a run keeps the faults and objectives of the network's `set`, unless it has its own", async () => {
+  const set = { faults: [], objectives: [{ metric: "lost_writes", max: 0 }] };
+  const load = await loaderOf("x", { file: example("kv"), set }, new InputResolver());
+  expect(load({ faults: undefined, objectives: undefined }).experiment).toMatchObject(set);
+  expect(load({ objectives: [] }).experiment).toMatchObject({ faults: [], objectives: [] });
+});
+
 test.each(["custom", "ceramic"])("`env` reaches the members of %s", async (system) => {
   const [member] = await containersWith("example.org/member:1", { file: example(system), env: { BUILD: "1.10" } });
   expect(member?.env).toContainEqual({ name: "BUILD", value: "1.10" });
