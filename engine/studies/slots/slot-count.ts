@@ -55,8 +55,11 @@ export function slotsByRequests(
 
 /** Restarts and deployments need more CPU than a steady load, so the networks get only this share of the free cores. */
 const plannedShare = 0.8;
-/** The cores that each slot costs outside its pods: in the kubelet, the API server and this command. */
-const overheadCores = 0.1;
+/**
+ * The cores that each slot costs beyond its steady load: in the control plane, the kubelet and this command, and to start
+ * its pods. With 0.1, seven light networks kept two cores busy for a whole card, which was no faster than with five.
+ */
+const overheadCores = 0.17;
 
 /**
  * @param used The cores that the pods of one run used
