@@ -1,0 +1,56 @@
+/** A virtual machine in QEMU. Its only connection is an SSH port that is forwarded from the host's loopback interface. */
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { readFile } from "node:fs/promises";
+import { type AddressInfo, createServer } from "node:net";
+import { dirname, join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
+import { type CommandOutcome, execute } from "../support/cli.ts";
+import type { GuestDisk } from "./guest-disk.ts";
+
+export interface Guest {
+  /** Runs a shell command as root. */
+  run(command: string, options?: { input?: string; onStderr?(text: string): void }): Promise<CommandOutcome>;
+  stop(): Promise<void>;
+}
+
+const bootTimeoutMs = 600_000;
+
+async function freePort(): Promise<number> {
+  const server = createServer().listen(0, "127.0.0.1");
+  await once(server, "listening");
+  const { port } = server.address() as AddressInfo;
+  await once(server.close(), "close");
+  return port;
+}
+
+/** Boots the machine, in software emulation if the host has no KVM. */
+export async function bootGuest({ disk, kernel, initrd, key }: GuestDisk): Promise<Guest> {
+  const port = await freePort();
+  const console = join(dirname(disk), "console.log");
+  const hasVirtualization = /\b(vmx|svm)\b/.test(await readFile("/proc/cpuinfo", "utf8"));
+  const options = [
+    ...(hasVirtualization ? [["-accel", "kvm"]] : []),
+    ["-accel", "tcg,thread=multi"],
+    ["-cpu", hasVirtualization ? "max" : "Nehalem", "-smp", "2", "-m", "7168"],
+    ["-kernel", kernel, "-initrd", initrd, "-append", "root=/dev/vda rw console=ttyS0"],
+    ["-drive", `file=${disk},format=raw,if=virtio,cache=unsafe`],
+    ["-nic", `user,model=virtio-net-pci,restrict=on,hostfwd=tcp:127.0.0.1:${port}-:22`],
+    ["-display", "none", "-monitor", "none", "-serial", `file:${console}`],
+  ];
+  const qemu = spawn("qemu-system-x86_64", options.flat(), { stdio: ["ignore", "inherit", "inherit"] });
+  const exited = once(qemu, "exit");
+  const settings = ["BatchMode=yes", "StrictHostKeyChecking=no", "UserKnownHostsFile=/dev/null", "LogLevel=error"];
+  const login = ["-F", "none", "-i", key, "-p", String(port), ...settings.flatMap((one) => ["-o", one])];
+  const guest: Guest = {
+    run: (command, more) => execute("ssh", [...login, "-o", "ConnectTimeout=60", "root@127.0.0.1", command], more),
+    async stop() {
+      qemu.kill("SIGKILL");
+      await exited;
+    },
+  };
+  for (const endMs = Date.now() + bootTimeoutMs; Date.now() < endMs && qemu.exitCode === null; await delay(2_000))
+    if ((await guest.run("true")).code === 0) return guest;
+  await guest.stop();
+  throw new Error(`the virtual machine did not start:\n${(await readFile(console, "utf8")).slice(-3_000)}`);
+}
