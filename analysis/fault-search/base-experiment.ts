@@ -1,4 +1,5 @@
 import { yamlList, yamlText } from "../../schema/advice/format-fix.ts";
+import { mayHaveActions } from "../../schema/charts/upgrades.ts";
 import type { ViolationKind } from "../../schema/checkers/definition.ts";
 import { experimentRulesOf } from "../../schema/checkers/experiment-rules.ts";
 import { checkersOf, violationKinds } from "../../schema/checkers/registry.ts";
@@ -54,7 +55,7 @@ export function baseExperiment(
     settings: {
       ...(kinds.length > 0 && { prepareFor: yamlText([...new Set(kinds)]) }),
       "workload.phases.warmup": toSecondsString(Math.min(phases.warmup, 3_000)),
-      ...(experiment.actions.length > 0 && { actions: "[]" }),
+      ...(mayHaveActions(experiment) && { actions: "[]" }),
       observe: yamlText(minimalObserve(experiment)),
       stopOnViolation: "true",
       ...(recover !== undefined && { recover: `${Math.max(recover, shortestRecoverMs) / 1000}s` }),

@@ -1,5 +1,6 @@
 /** Turns a standard scenario into overrides of the experiment's fields. */
 import { yamlList, yamlText } from "../advice/format-fix.ts";
+import { mayHaveActions } from "../charts/upgrades.ts";
 import { experimentRulesOf } from "../checkers/experiment-rules.ts";
 import type { Experiment } from "../experiment.ts";
 import { faultTraits } from "../faults/faults.ts";
@@ -42,7 +43,7 @@ export function scenarioTimes({ fault, forMs = 0 }: StandardScenario, experiment
 
 export function standardSettings(scenario: StandardScenario, experiment: Experiment, timing: ScenarioTiming): Settings {
   const { fault } = scenario;
-  const { network, actions } = experiment;
+  const { network } = experiment;
   const system = systemOf(network);
   const { startMs, endMs, measureMs } = scenarioTimes(scenario, experiment, timing);
   const times =
@@ -73,7 +74,7 @@ export function standardSettings(scenario: StandardScenario, experiment: Experim
       ...(stage && { "workload.arrival": yamlText(stage.arrival) }),
       "workload.phases.measure": seconds(measureMs),
       faults: yamlList(fault ? [{ ...times, ...fault }] : []),
-      ...(actions.length > 0 && { actions: "[]" }),
+      ...(mayHaveActions(experiment) && { actions: "[]" }),
       // Otherwise, the scenario's bound on a halt during its fault would declare such halts to be normal after it.
       ...(fault && timing.usualGapMs && experiment.usualGap === undefined && { usualGap: `${timing.usualGapMs}ms` }),
       objectives: yamlList(objectives),

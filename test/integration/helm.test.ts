@@ -5,9 +5,11 @@ import { expect, test } from "vitest";
 import { draftExperiment, releaseAt } from "../../cli/custom/chart-experiment.ts";
 import { currentRelease } from "../../components/custom/releases/stored-release.ts";
 import { portableExperiment } from "../../engine/run/tested/portable-experiment.ts";
+import { withoutActions } from "../../library/pulumi/card/study.ts";
 import type { ExperimentOf } from "../../schema/experiment.ts";
+import { imagesByPlace } from "../../schema/images/image-places.ts";
 import { loadExperiment, parseExperiment } from "../../schema/load.ts";
-import { standardScenarios } from "../../schema/study/standard-scenarios.ts";
+import { loadCheck } from "../../schema/study/load.ts";
 import { copyExampleChart, edits } from "../support/example-chart.ts";
 
 const place = { namespace: "orrery-chart", secretInputs: {} };
@@ -41,9 +43,20 @@ test("what a run tests depends on the templates, and not on their folder", async
   expect(await tested(await copyExampleChart(edits.hiddenPeers))).not.toEqual(sound);
 });
 
-test("the card of a chart has an upgrade with unchanged values", async () => {
-  const { experiment } = await loadExperiment(await copyExampleChart());
-  expect(standardScenarios(experiment.network).map(({ name }) => name)).toContain("upgrade-same");
+test("the card of a chart has an upgrade with unchanged values, and omits the experiment's own upgrade", async () => {
+  const { points } = await loadCheck(await copyExampleChart(), {}, {});
+  const faults = points.map(({ loaded }) => loaded.experiment.faults);
+  expect(faults.filter((ofScenario) => ofScenario.length !== 1)).toEqual([[]]);
+  expect(faults.flat().filter(({ kind }) => kind === "chart-upgrade")).toHaveLength(1);
+});
+
+test("a card does not count the image of the experiment's upgrade as tested", async () => {
+  const loaded = await loadExperiment(await copyExampleChart(), {
+    "network.images": "{}",
+    "actions[0].upgrade.set.image": "example/next:2",
+  });
+  expect([...imagesByPlace(loaded.experiment).values()]).toContain("example/next:2");
+  expect([...imagesByPlace(withoutActions(loaded)).values()]).not.toContain("example/next:2");
 });
 
 test.for([

@@ -15,13 +15,13 @@ import { messageOf } from "../../../schema/errors.ts";
 import { fingerprintOf } from "../../../schema/files/canonical-json.ts";
 import type { Judgement } from "../stored-verdict.ts";
 import type { CardRequest } from "./study.ts";
-import { judgeCard, studyOf, withoutActions } from "./study.ts";
+import { judgeCard, studyOf, testedExperimentOf } from "./study.ts";
 
 /** @throws RunFailure if a program differs from the one in the key */
 export async function executeCard(request: CardRequest, session: Session, run = runOrResumeStudy): Promise<Judgement> {
   const { file, selection, tested, options } = request;
   const study = await studyOf(request, fingerprintOf(tested));
-  const experiment = withoutActions(study.base.experiment);
+  const experiment = testedExperimentOf(request);
   const chosen = await chooseTarget(options);
   const requireUnchanged = async () => {
     const now = await describeTested(experiment, chosen, {});

@@ -9,6 +9,7 @@ import type { ChosenTarget } from "../../../engine/run/prepare/target.ts";
 import { describeTested } from "../../../engine/run/tested/record.ts";
 import { knownValue } from "../../../pulumi-internals/outputs.ts";
 import { isMocked } from "../../../pulumi-internals/runtime.ts";
+import { mayHaveActions } from "../../../schema/charts/upgrades.ts";
 import { fileInputError, formatProblem, RunFailure } from "../../../schema/errors.ts";
 import { fingerprintOf } from "../../../schema/files/canonical-json.ts";
 import { imagesByPlace } from "../../../schema/images/image-places.ts";
@@ -40,12 +41,12 @@ export async function planCard(
   const loaded = (await loaderOf(name, { ...args, name: networkNameOf(args.name ?? name) }, inputs))();
   await requireNoSecrets(name, inputs, args.triggers);
   for (const warning of loaded.warnings) await pulumi.log.warn(formatProblem(warning), resource);
-  if (loaded.experiment.actions.length > 0)
+  if (mayHaveActions(loaded.experiment))
     await pulumi.log.warn("the scenarios omit the actions, such as upgrades. Test those with a Run.", resource);
 
   const network = loaded.experiment.name;
   const cluster = await chooseCluster({ name: `${name}-cluster`, namespace: namespaceOf(network), parent: resource });
-  const { experiment, unresolved } = await cluster.pin(withoutActions(loaded.experiment));
+  const { experiment, unresolved } = await cluster.pin(withoutActions(loaded));
   if (args.requirePass !== false) requireResolved(unresolved);
   const { chosen } = cluster;
   const selection = { only: args.only, skip: args.skip, scale: args.scale };

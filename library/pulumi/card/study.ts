@@ -4,7 +4,7 @@ import { reportCardHeadline, reportCardOutcome, reportCardRows } from "../../../
 import type { StudyOptions } from "../../../engine/studies/run-or-resume.ts";
 import type { Experiment } from "../../../schema/experiment.ts";
 import { mapImages } from "../../../schema/images/image-places.ts";
-import type { ExperimentLoader } from "../../../schema/load.ts";
+import type { ExperimentLoader, LoadedExperiment } from "../../../schema/load.ts";
 import { textLoader } from "../../../schema/load.ts";
 import type { Tested } from "../../../schema/results/environment.ts";
 import type { CheckSelection, LoadedStudy } from "../../../schema/study/load.ts";
@@ -30,13 +30,26 @@ export interface CardRequest extends CardContent {
 }
 
 /** No scenario runs the actions, so the images of upgrades must not count as tested. */
-export const withoutActions = (experiment: Experiment): Experiment => ({ ...experiment, actions: [] });
+export function withoutActions({ experiment, source, files }: LoadedExperiment): Experiment {
+  const faults = experiment.faults.filter(({ kind }) => kind !== "chart-upgrade");
+  if (faults.length === experiment.faults.length) return { ...experiment, actions: [] };
+  // The network of a chart also lists the images that only its upgrades use.
+  const { network } = textLoader(source, files[0] ?? "")({ actions: "[]", faults: "[]", objectives: "[]" }).experiment;
+  return { ...experiment, network, faults, actions: [] } as Experiment;
+}
+
+const withPins = (experiment: Experiment, pins: CardContent["pins"]): Experiment =>
+  mapImages(experiment, (image, place) => pins[place] ?? image);
+
+/** Returns what the scenarios of a card have in common. */
+export const testedExperimentOf = ({ source, file, pins }: CardContent): Experiment =>
+  withPins(withoutActions(textLoader(source, file)({})), pins);
 
 /** @param key Only an unfinished study with this key is resumed */
 export async function studyOf({ source, file, pins, selection }: CardContent, key = ""): Promise<LoadedStudy> {
   const load: ExperimentLoader = (changes) => {
     const loaded = textLoader(source, file)(changes);
-    return { ...loaded, experiment: mapImages(loaded.experiment, (image, place) => pins[place] ?? image) };
+    return { ...loaded, experiment: withPins(loaded.experiment, pins) };
   };
   const study = await loadCheck(load, {}, selection);
   return withScenarios({ ...study, key }, study.scenarios ?? []);

@@ -30,7 +30,7 @@ async function requestFor(files: string | string[], changes = {}, more: { pin?: 
   const loaded = await loadExperiment(files, { name: "card", ...changes });
   const options = { target: "local", image: {}, targetOption: {}, results: await temporaryFolder() };
   const pins: Record<string, string> = more.pin === undefined ? {} : { network: more.pin };
-  const experiment = mapImages(withoutActions(loaded.experiment), (image, place) => pins[place] ?? image);
+  const experiment = mapImages(withoutActions(loaded), (image, place) => pins[place] ?? image);
   const tested = await describeTested(experiment, await chooseTarget(options), { inputs: more.trigger });
   const content = { source: loaded.source, file: loaded.files[0] ?? "", pins, selection: { only: ["no-fault"] } };
   return { ...content, tested, options, network: "card", config: undefined, kubeconfig: undefined };
