@@ -71,9 +71,17 @@ export async function createCgroups(layout: CgroupLayout, id: string): Promise<v
       await enableControllers(folder);
     } else {
       await inheritCpuset(root, folder);
+      const shares = join(folder, "cpu.shares");
+      if ((await readCgroupFile(shares)) !== undefined) await writeFile(shares, String(podSharesInV1));
     }
   }
 }
+
+/**
+ * With cgroup v1, each thread outside the cluster's group has the default weight of a whole group, 1,024. A few deployments
+ * would then leave all pods together a tenth of the machine. With v2, systemd keeps those threads in groups of their own.
+ */
+const podSharesInV1 = 4_096;
 
 /**
  * Enables the controllers for a cgroup's children. cgroup v2 allows this only while the cgroup itself has no processes.

@@ -40,7 +40,8 @@ export async function measureLocalUsage(
   await wait(settlingMs);
   const { items } = await api.listNamespacedPod({ namespace, fieldSelector: "status.phase=Running" });
   const root = existsSync(join(cgroups, "cpuacct")) ? join(cgroups, "cpuacct") : cgroups;
-  const folders = await Array.fromAsync(glob("**/*pod*", { cwd: root }));
+  const folders: string[] = [];
+  for await (const folder of glob("**/*pod*", { cwd: root })) folders.push(folder);
   // The systemd driver writes UIDs with underscores. The groups of a pod's containers are below its own.
   const groupOf = (uid = "") =>
     folders.filter((one) => one.replaceAll("_", "-").includes(uid)).sort((a, b) => a.length - b.length)[0];
