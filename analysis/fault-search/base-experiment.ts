@@ -1,5 +1,4 @@
 import { yamlList, yamlText } from "../../schema/advice/format-fix.ts";
-import { mayHaveActions } from "../../schema/charts/upgrades.ts";
 import type { ViolationKind } from "../../schema/checkers/definition.ts";
 import { experimentRulesOf } from "../../schema/checkers/experiment-rules.ts";
 import { checkersOf, violationKinds } from "../../schema/checkers/registry.ts";
@@ -17,6 +16,7 @@ import {
   writtenObjective,
 } from "../../schema/study/fault-objectives.ts";
 import type { FaultSearchRange } from "../../schema/study/load.ts";
+import { mayHaveActions } from "../../schema/study/written-actions.ts";
 import { systemOf } from "../../schema/systems/index.ts";
 import { metricSlug } from "./run-findings.ts";
 import { type BaseExperiment, toSecondsString } from "./schedule.ts";

@@ -1,7 +1,5 @@
 /** Upgrades of Helm releases. An action with a chart is executed as a fault of the kind `chart-upgrade`. */
-
 import { basename } from "node:path";
-import type { Experiment } from "../experiment.ts";
 import { type Release, type ReleaseChange, releaseChangeFields } from "./releases.ts";
 
 /** Returns true if an upgrade changes the chart or a value. */
@@ -40,7 +38,3 @@ export function upgradeLabel(change: ReleaseChange = {}): string {
   if (chart !== "") return `upgrade to ${chart}`;
   return changesRelease(change) ? "upgrade with new values" : "upgrade with unchanged values";
 }
-
-/** Returns true if an experiment may have been written with actions. A loaded one has the upgrades of charts among its faults. */
-export const mayHaveActions = ({ actions, faults }: Pick<Experiment, "actions" | "faults">): boolean =>
-  actions.length > 0 || faults.some(({ kind }) => kind === "chart-upgrade");

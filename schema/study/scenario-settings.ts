@@ -1,6 +1,5 @@
 /** Turns a standard scenario into overrides of the experiment's fields. */
 import { yamlList, yamlText } from "../advice/format-fix.ts";
-import { mayHaveActions } from "../charts/upgrades.ts";
 import { experimentRulesOf } from "../checkers/experiment-rules.ts";
 import type { Experiment } from "../experiment.ts";
 import { faultTraits } from "../faults/faults.ts";
@@ -15,6 +14,7 @@ import {
   toleratedHaltMs,
 } from "./scenario-objectives.ts";
 import type { StandardScenario } from "./standard-scenarios.ts";
+import { mayHaveActions } from "./written-actions.ts";
 
 /** The times of a standard scenario that depend on the speed of the network. */
 export interface ScenarioTiming {

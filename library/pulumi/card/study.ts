@@ -3,6 +3,7 @@
 import { reportCardHeadline, reportCardOutcome, reportCardRows } from "../../../analysis/study/report-card.ts";
 import type { StudyOptions } from "../../../engine/studies/run-or-resume.ts";
 import type { Experiment } from "../../../schema/experiment.ts";
+import { kindNeeds } from "../../../schema/faults/faults.ts";
 import { mapImages } from "../../../schema/images/image-places.ts";
 import type { ExperimentLoader, LoadedExperiment } from "../../../schema/load.ts";
 import { textLoader } from "../../../schema/load.ts";
@@ -31,7 +32,7 @@ export interface CardRequest extends CardContent {
 
 /** No scenario runs the actions, so the images of upgrades must not count as tested. */
 export function withoutActions({ experiment, source, files }: LoadedExperiment): Experiment {
-  const faults = experiment.faults.filter(({ kind }) => kind !== "chart-upgrade");
+  const faults = experiment.faults.filter(({ kind }) => !kindNeeds(kind, "chart"));
   if (faults.length === experiment.faults.length) return { ...experiment, actions: [] };
   // The network of a chart also lists the images that only its upgrades use.
   const { network } = textLoader(source, files[0] ?? "")({ actions: "[]", faults: "[]", objectives: "[]" }).experiment;

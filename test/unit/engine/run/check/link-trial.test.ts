@@ -107,7 +107,7 @@ test.each([
   ["OutOfpods", { a: { phase: "Failed", reason: "OutOfpods" } }],
   ["answered nothing", { a: respondedWith() }],
   ["no sandbox", { a: respondedWith(hello, { problems: { trial: "no sandbox" } }, done) }],
-  ["nftables", { a: respondedWith(hello, done, refusal("nftables")) }],
+  ["could not change a link: ENOENT", { a: respondedWith(hello, done, refusal("nftables")) }],
   ["not understood", { a: respondedWith(hello, done, { error: "not understood" }) }],
 ])("an inconclusive kernel check causes a warning and is not cached: %s", async (reason, statuses) => {
   const { connection, tried } = await cluster(statuses);
