@@ -9,13 +9,15 @@ import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import type { CoreV1Api } from "@kubernetes/client-node";
 import { runsNetworkPrograms } from "../../../schema/network/member-pods.ts";
-import { sum } from "../../../targets/preflight/resource-requirements.ts";
+import { quantityToNumber, sum } from "../../../targets/preflight/resource-requirements.ts";
 import { ifMissing } from "../../../toolchain/files.ts";
 import type { CpuUsage } from "./cpu-usage.ts";
 
 export interface LocalUsage extends CpuUsage {
   /** The share of this machine's CPU time in which it was busy. */
   readonly busyShare: number;
+  /** True if each pod of the network requests what it uses. Otherwise, other work on the machine can slow it down. */
+  readonly isReserved: boolean;
 }
 
 interface Sampling {
@@ -56,9 +58,14 @@ export async function measureLocalUsage(
   const after = await sample();
   const cores = after.seconds.map((seconds, index) => (1000 * (seconds - (before.seconds[index] ?? 0))) / windowMs);
   if (cores.some(Number.isNaN)) return undefined;
+  const ofNetwork = items.flatMap(({ metadata, spec }, index) => {
+    const requested = sum((spec?.containers ?? []).map(({ resources }) => quantityToNumber(resources?.requests?.cpu)));
+    return runsNetworkPrograms(metadata?.labels) ? { used: cores[index] ?? 0, requested } : [];
+  });
   return {
     total: sum(cores),
-    busiestPod: Math.max(0, ...cores.filter((_, index) => runsNetworkPrograms(items[index]?.metadata?.labels))),
+    busiestPod: Math.max(0, ...ofNetwork.map(({ used }) => used)),
+    isReserved: ofNetwork.every(({ used, requested }) => used <= requested),
     busyShare: 1 - (after.machine.idle - before.machine.idle) / Math.max(1, after.machine.all - before.machine.all),
   };
 }

@@ -104,7 +104,8 @@ async function runAndMeasure(
   const sizeEarly = async (): Promise<LocalUsage | undefined> => {
     // If the cluster refuses a request here, the kubelets' figures decide, or their watcher reports the error.
     const usage = await measureLocalUsage(api, namespaceOf(name)).catch(() => undefined);
-    if (usage === undefined || ended.signal.aborted) return undefined;
+    // The deployments of the other slots must not disturb this run, from which a card learns what is usual.
+    if (usage?.isReserved !== true || ended.signal.aborted) return undefined;
     resize(await measuredSize(usage, usage.busyShare, room));
     return usage;
   };

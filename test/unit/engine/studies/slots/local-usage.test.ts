@@ -5,7 +5,10 @@ import { measureLocalUsage } from "../../../../../engine/studies/slots/local-usa
 import { temporaryFolder } from "../../../../support/toolchain.ts";
 
 const items = [
-  { metadata: { uid: "aa-1", labels: { "app.kubernetes.io/component": "network" } } },
+  {
+    metadata: { uid: "aa-1", labels: { "app.kubernetes.io/component": "network" } },
+    spec: { containers: [{ name: "member", resources: { requests: { cpu: "300m" } } }] },
+  },
   { metadata: { uid: "bb-2", labels: { "app.kubernetes.io/component": "workload" } } },
 ];
 const api = { listNamespacedPod: async () => ({ items }) };
@@ -41,6 +44,11 @@ async function measure({ group, file, text }: typeof layouts.v1, before: number[
 
 test.for(["v1", "v2"] as const)("reads the use of each pod from cgroup %s", async (version) => {
   expect(await measure(layouts[version], [10, 20], [11.5, 23])).toMatchObject({ total: 0.75, busiestPod: 0.25 });
+});
+
+test("tells whether the network's pods request the CPU that they use", async () => {
+  expect(await measure(layouts.v2, [0, 0], [1.5, 6])).toMatchObject({ isReserved: true });
+  expect(await measure(layouts.v2, [0, 0], [2, 0])).toMatchObject({ isReserved: false });
 });
 
 test("a pod that is on another machine, or that ends, leaves the use unknown", async () => {
