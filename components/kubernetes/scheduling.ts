@@ -41,7 +41,11 @@ interface SizedContainer {
   readonly resources?: Partial<Record<"requests" | "limits", { readonly cpu?: string | number }>>;
 }
 
-function limitedContainers(pod: Partial<Record<"containers" | "initContainers", SizedContainer[]>>, maxCores: number) {
+/** Returns the containers of a pod with CPU requests of at most `maxCores`. */
+export function limitedContainers(
+  pod: Partial<Record<"containers" | "initContainers", SizedContainer[]>>,
+  maxCores: number,
+) {
   const limit = (container: SizedContainer): SizedContainer => {
     const { requests, limits } = container.resources ?? {};
     // Kubernetes takes the limit for a missing request.

@@ -1,7 +1,7 @@
 /** Executes the runs of any kind of study in the slots of a pool. */
 
 import pLimit from "p-limit";
-import { RunFailure } from "../../schema/errors.ts";
+import { messageOf, RunFailure } from "../../schema/errors.ts";
 import { type LoadedStudy, needsOwnNetwork } from "../../schema/study/load.ts";
 import {
   type StartedRun,
@@ -109,7 +109,12 @@ class StudyLoop {
   /** Destroys a copy while the last runs are still in progress. The first slot stays, in case a run must be repeated. */
   #releaseOf(slot: number, state: StudyState): (() => Promise<void>) | undefined {
     const isIdle = slot > 1 && this.#pool.hasNetwork(slot) && state.running.length > 0;
-    return isIdle && this.#source.isExhausted?.(state) ? () => this.#pool.release(slot) : undefined;
+    if (!isIdle || !this.#source.isExhausted?.(state)) return undefined;
+    return () =>
+      this.#pool.release(slot).catch((error: unknown) => {
+        this.#pool.vacate(slot);
+        this.#dependencies.reporter.warn(`the network of slot ${slot} is destroyed later, because ${messageOf(error)}`);
+      });
   }
 
   async #execute(slot: number, { settings, marks, loadMs, needsNewNetwork }: PlannedRun): Promise<void> {

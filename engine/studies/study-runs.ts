@@ -13,6 +13,7 @@ import { twinShare } from "../../schema/run/spec.ts";
 import { type LoadedStudy, needsOwnNetwork } from "../../schema/study/load.ts";
 import type { Settings, StudyRecord, StudyRun } from "../../schema/study/record.ts";
 import { systemOf } from "../../schema/systems/index.ts";
+import { parseCores } from "../../schema/units.ts";
 import { ServiceUnreachable } from "../network/cluster/retry.ts";
 import type { Claim } from "../network/lease.ts";
 import { stackName } from "../network/pulumi/find-stack.ts";
@@ -105,12 +106,14 @@ export class StudyRuns extends StackRuns implements StudyRunner {
   async recover({ settings, loaded, run }: StudyStep): Promise<StudyRun | undefined> {
     const folder = join(this.options.results, loaded.experiment.name, run);
     const copy = inSlot(loaded, this.slot.number);
-    const { target } = await storedSettings(stackName(copy.experiment.name, this.options));
+    const { target, set } = await storedSettings(stackName(copy.experiment.name, this.options));
     // The stack was never created, or has been removed.
     if (target === undefined && !existsSync(folder)) {
       await unmarkUncollected(this.options.results, copy, run);
       return undefined;
     }
+    // The copy may fit on the cluster only with the requests that the interrupted command has given it.
+    this.maxCpuRequest = set.maxCpuRequest === undefined ? undefined : parseCores(set.maxCpuRequest);
     const request = await this.prepareRun(loaded, run);
     const outcome = existsSync(folder) ? await judgeRun(folder) : await this.#collect(request);
     return outcome && this.#studyRun(settings, outcome, { tookMs: null, deployed: false });

@@ -9,6 +9,7 @@ import { memberGroup } from "../../../schema/systems/custom-containers.ts";
 import type { ClusterTarget } from "../../cluster-target.ts";
 import { managedByLabel, partOfOrrery } from "../../kubernetes/labels.ts";
 import { restrictedContainer, shellContainer, userId } from "../../kubernetes/pod.ts";
+import { limitedContainers } from "../../kubernetes/scheduling.ts";
 import { shellMountsOf } from "../../kubernetes/shell-mounts.ts";
 import { imageReferenceOf } from "../custom-plan.ts";
 import { confinedPolicy, openTrafficLabels } from "./release-traffic.ts";
@@ -57,8 +58,11 @@ function podLabelsOf({ kind, metadata, spec }: ChartObject, { experiment, polici
   };
 }
 
-function adaptPod(pod: PodSpec, hasShell: boolean, adaptation: Adaptation): PodSpec {
+function adaptPod(written: PodSpec, hasShell: boolean, adaptation: Adaptation): PodSpec {
   const { target, pullSecret } = adaptation;
+  // The conductor applies the objects of an upgrade, without the transformation that lowers the requests of all other pods.
+  const { maxCpuRequest } = adaptation.experiment;
+  const pod: PodSpec = { ...written, ...Object(maxCpuRequest && limitedContainers(written, maxCpuRequest)) };
   const adapt = (container: Container) => withSubstitute(container, pod, adaptation);
   const containers = (pod.containers ?? []).map(adapt);
   const adapted = {

@@ -77,7 +77,7 @@ export class ClusterSlots {
       session: { ...this.#session, reporter: this.progress.reporterOf(number) },
       locks: this.#locks,
       networksBeside: () => this.pool.networksBeside(number),
-      maxCpuRequest: this.#maxCpuRequest,
+      maxCpuRequest: () => this.#maxCpuRequest,
       execute: (request) => this.#execute(number, request),
     };
     this.#slots.set(number, slot);
@@ -102,7 +102,7 @@ export class ClusterSlots {
     try {
       const { reporter } = this.#session;
       const outcome = await (isFirst
-        ? runAndResize(this.#request, { resize, reporter }, request, executeRun)
+        ? runAndResize(this.#request, { resize, limit: () => this.pool.limit, reporter }, request, executeRun)
         : executeRun(request));
       this.progress.finishRun(slot);
       return outcome;

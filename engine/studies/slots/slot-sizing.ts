@@ -3,10 +3,13 @@
 import { usualNodeBusyShare } from "../../../analysis/checks/cpu-starvation.ts";
 import { plural } from "../../../analysis/report/format.ts";
 import { namespaceOf } from "../../../components/names.ts";
+import { driverCpu } from "../../../components/workload/cpu-requests.ts";
+import type { Experiment } from "../../../schema/experiment.ts";
 import type { LoadedExperiment } from "../../../schema/load.ts";
 import { topologySelectorsOf } from "../../../schema/placement/declared-zones.ts";
+import { systemOf } from "../../../schema/systems/index.ts";
 import { formatCpu } from "../../../schema/units.ts";
-import { levelsOf } from "../../../schema/workload/rate-over-time.ts";
+import { highestLevel, levelsOf } from "../../../schema/workload/rate-over-time.ts";
 import { apiErrorText, coreApi, kubeConfigOf } from "../../../targets/kube-client.ts";
 import type { Reporter } from "../../events.ts";
 import { withStoredOptions } from "../../network/pulumi/find-stack.ts";
@@ -47,6 +50,8 @@ type Execute = (request: RunRequest) => Promise<RunOutcome>;
 
 interface Sized {
   resize(size: SlotSize): void;
+  /** Returns the current number of slots, which errors may have lowered. */
+  limit(): number;
   readonly reporter: Pick<Reporter, "info" | "warn">;
 }
 
@@ -75,7 +80,10 @@ export async function runAndResize(
   }
   const chosen = await chooseTarget(await withStoredOptions(request.loaded.experiment.name, options));
   const networks = new Map(
-    [...experiments, request.loaded].map((one) => [`${one.experiment.workload.workers} ${deploymentKeyOf(one)}`, one]),
+    [...experiments, request.loaded].map((one) => [
+      `${one.experiment.workload.workers} ${driverCpu(one.experiment)} ${deploymentKeyOf(one)}`,
+      one,
+    ]),
   );
   const room = await readClusterRoom(chosen, [...networks.values()], request);
   if (parallel !== "auto") {
@@ -85,10 +93,20 @@ export async function runAndResize(
     resize({ ...room.byRequests, slots });
     return await execute(request);
   }
-  return await runAndMeasure(request, execute, room, resize);
+  // One run shows what the members need only if the other runs have the same members and no higher load.
+  const isTypical = experiments.every(({ experiment }) => isCoveredBy(experiment, request.loaded));
+  const usable = isTypical ? room : { ...room, byLowerRequests: async () => room.byRequests };
+  return await runAndMeasure(request, execute, usable, { resize, limit: pool.limit });
 }
 
-/** A run that turns out to use this multiple of its first sample sizes the pool again. */
+function isCoveredBy(other: Experiment, { experiment, slot }: LoadedExperiment): boolean {
+  const membersOf = ({ network }: Experiment) => systemOf(network).members(network);
+  const levelOf = ({ workload }: Experiment) => highestLevel(levelsOf(workload.arrival, workload.phases));
+  const isSame = other.name === (slot?.of ?? experiment.name) && membersOf(other) === membersOf(experiment);
+  return isSame && levelOf(other) <= levelOf(experiment);
+}
+
+/** A run that turns out to use this multiple of its first sample can lower the number of slots. */
 const correctedGrowth = 1.5;
 
 /** Executes a run, and sizes the pool as soon as the run's use of CPU is known. */
@@ -96,7 +114,7 @@ async function runAndMeasure(
   request: RunRequest,
   execute: Execute,
   room: ClusterRoom,
-  resize: (size: SlotSize) => void,
+  { resize, limit }: Omit<Sized, "reporter">,
 ) {
   const { name, faults, workload } = request.loaded.experiment;
   const api = coreApi(kubeConfigOf(request.target.connection));
@@ -125,9 +143,11 @@ async function runAndMeasure(
   if (typeof usage === "string") {
     const reason = `the CPU usage of the run is unknown (${usage}); pass a number to --parallel`;
     if (early === undefined) resize({ slots: 1, reason });
-  } else if (early === undefined || usage.total > correctedGrowth * early.total) {
-    const busyShare = early?.busyShare ?? usualNodeBusyShare(outcome.analysis.data);
-    resize(await measuredSize(usage, busyShare, room, early?.total));
+  } else if (early === undefined) {
+    resize(await measuredSize(usage, usualNodeBusyShare(outcome.analysis.data), room));
+  } else if (usage.total > correctedGrowth * early.total) {
+    const corrected = await measuredSize(usage, early.busyShare, room, early.total);
+    if (corrected.slots < limit()) resize(corrected);
   }
   return outcome;
 }

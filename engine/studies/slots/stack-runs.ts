@@ -52,8 +52,8 @@ export interface Slot {
   readonly session: Session;
   readonly locks: StackLocks;
   readonly networksBeside: () => number;
-  /** Lowers the requests of the slot's copy of the network. */
-  readonly maxCpuRequest?: number | undefined;
+  /** Returns the highest CPU request in a new copy of the network, if it is to be lowered. */
+  readonly maxCpuRequest?: () => number | undefined;
   execute(request: RunRequest): Promise<RunOutcome>;
 }
 
@@ -70,12 +70,15 @@ export class StackRuns {
   readonly #base: LoadedExperiment;
   #opened: ReadyStack | undefined;
   #deployment: string | undefined;
+  /** The value for the slot's current network. A change would restart its members. */
+  protected maxCpuRequest: number | undefined;
 
   /** @param base The experiment as written in its file */
   constructor(base: LoadedExperiment, options: StackOptions, slot: Slot) {
     this.#base = base;
     this.options = options;
     this.slot = slot;
+    this.maxCpuRequest = slot.maxCpuRequest?.();
   }
 
   /** True if a run has been prepared, and its network is not the user's. */
@@ -98,16 +101,18 @@ export class StackRuns {
     const { network, stack } = this.#opened ?? (await this.#setUp(loaded, refusal));
     if (await stack.isEmpty()) return true;
     const isDestroyed = await network.destroyIfOwned();
-    if (isDestroyed) this.#deployment = undefined;
-    else if (refusal !== undefined) throw refusal;
+    if (isDestroyed) {
+      this.#deployment = undefined;
+      this.maxCpuRequest = this.slot.maxCpuRequest?.();
+    } else if (refusal !== undefined) throw refusal;
     return isDestroyed;
   }
 
   /** Prepares the stack for a run of an experiment and returns the run's inputs. */
   async prepareRun(written: LoadedExperiment, run: string): Promise<RunRequest> {
-    const { session, number, networksBeside, maxCpuRequest } = this.slot;
+    const { session, number, networksBeside } = this.slot;
     session.signals.command.throwIfAborted();
-    const loaded = inSlot(written, number, maxCpuRequest);
+    const loaded = inSlot(written, number, this.maxCpuRequest);
     const reused = this.isDeployed(written) ? this.#opened : undefined;
     await reused?.stack.configure(await programConfig(loaded));
     const { stack, target } = reused ?? (await this.#setUp(written, this.options.refusal));
@@ -116,8 +121,8 @@ export class StackRuns {
   }
 
   async #setUp(written: LoadedExperiment, refusal: Error | undefined): Promise<ReadyStack> {
-    const { session, number, locks, maxCpuRequest } = this.slot;
-    const loaded = inSlot(written, number, maxCpuRequest);
+    const { session, number, locks } = this.slot;
+    const loaded = inSlot(written, number, this.maxCpuRequest);
     const { claim, destroy, later = [], ...options } = await withStoredOptions(written.experiment.name, this.options);
     const slotOf = number > 1 || destroy ? stackName(written.experiment.name, options) : undefined;
     // A further slot names its target, so that only the first one reports the choice.
