@@ -43,7 +43,7 @@ interface SizedContainer {
 
 /** Returns the containers of a pod with CPU requests of at most `maxCores`. */
 export function limitedContainers(
-  pod: Partial<Record<"containers" | "initContainers", SizedContainer[]>>,
+  pod: Partial<Record<"containers" | "initContainers", readonly SizedContainer[]>>,
   maxCores: number,
 ) {
   const limit = (container: SizedContainer): SizedContainer => {
