@@ -104,8 +104,7 @@ ip link set eth0 up
 ip route add unreachable ${podCidr}
 
 ulimit -n "$(ulimit -Hn)"
-# The services share the cores with the pods, so they use more memory to collect garbage less often.
-exec env -i PATH="$PATH" HOME=/tmp GOGC=300 ORRERY_CLUSTER=${quote(paths.id)} ${quote(programs.svscan)} -c 64 ${quote(paths.services)}
+exec env -i PATH="$PATH" HOME=/tmp ORRERY_CLUSTER=${quote(paths.id)} ${quote(programs.svscan)} -c 64 ${quote(paths.services)}
 `;
 }
 
