@@ -26,7 +26,8 @@ export interface CpuUsage {
 /**
  * Samples the cores that the pods in a namespace use, until `stop` is aborted.
  *
- * @returns the highest of the last samples. The earlier ones include the deployment.
+ * @returns the highest of the last samples, and the latest total. The earlier samples include the deployment, and those of a
+ * short run may still include the start of its pods.
  * @throws if there is no sample, for example because the user may not read from the kubelets
  */
 export async function watchCpuUsage(
@@ -34,7 +35,7 @@ export async function watchCpuUsage(
   namespace: string,
   stop: AbortSignal,
   intervalMs = 5_000,
-): Promise<CpuUsage> {
+): Promise<CpuUsage & { readonly latestTotal: number }> {
   const samples: CpuUsage[] = [];
   let failure: unknown = new Error("the kubelets report no CPU usage");
   while (!stop.aborted) {
@@ -47,7 +48,7 @@ export async function watchCpuUsage(
   }
   const highest = (figure: keyof CpuUsage): number => Math.max(0, ...samples.slice(-3).map((one) => one[figure]));
   if (highest("total") === 0) throw failure;
-  return { total: highest("total"), busiestPod: highest("busiestPod") };
+  return { total: highest("total"), busiestPod: highest("busiestPod"), latestTotal: samples.at(-1)?.total ?? 0 };
 }
 
 async function readCpuUsage(api: UsageApi, namespace: string): Promise<CpuUsage> {

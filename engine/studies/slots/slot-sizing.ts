@@ -145,8 +145,8 @@ async function runAndMeasure(
     if (early === undefined) resize({ slots: 1, reason });
   } else if (early === undefined) {
     resize(await measuredSize(usage, usualNodeBusyShare(outcome.analysis.data), room));
-  } else if (usage.total > correctedGrowth * early.total) {
-    const corrected = await measuredSize(usage, early.busyShare, room, early.total);
+  } else if (usage.latestTotal > correctedGrowth * early.total) {
+    const corrected = await measuredSize({ ...usage, total: usage.latestTotal }, early.busyShare, room, early.total);
     if (corrected.slots < limit()) resize(corrected);
   }
   return outcome;

@@ -78,7 +78,11 @@ function usageOf(readings: (number | Error)[]) {
 }
 
 test("the usage of a run excludes its deployment and other namespaces", async () => {
-  expect(await usageOf([2, new Error("timeout"), 0.4, 0.5, 0.1])).toEqual({ total: 0.625, busiestPod: 0.125 });
+  expect(await usageOf([2, new Error("timeout"), 0.4, 0.5, 0.1])).toEqual({
+    total: 0.625,
+    busiestPod: 0.125,
+    latestTotal: 0.125,
+  });
 });
 
 test("a usage that cannot be read is not taken for zero", async () => {
