@@ -1,15 +1,15 @@
 /** Downloads the example chart with the real Helm, from a repository and from an OCI registry on the loopback interface. */
-import { hash, randomInt } from "node:crypto";
+import { randomInt } from "node:crypto";
 import { readFile, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
 import { run } from "../../toolchain/exec.ts";
 import { orrery } from "../support/cli.ts";
 import { copyExampleChart } from "../support/example-chart.ts";
+import { digestOf } from "../support/gate/registry.ts";
 import { cert, serveHttps } from "../support/stubs/https-server.ts";
 
 const manifestType = "application/vnd.oci.image.manifest.v1+json";
-const digestOf = (content: Buffer | string): string => `sha256:${hash("sha256", content)}`;
 const descriptorOf = (mediaType: string, content: Buffer | string) => ({
   mediaType,
   digest: digestOf(content),

@@ -2,10 +2,10 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFile } from "node:fs/promises";
-import { type AddressInfo, createServer } from "node:net";
 import { dirname, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { type CommandOutcome, execute } from "../support/cli.ts";
+import { freePorts } from "../support/ports.ts";
 import type { GuestDisk } from "./guest-disk.ts";
 
 export interface Guest {
@@ -16,17 +16,9 @@ export interface Guest {
 
 const bootTimeoutMs = 600_000;
 
-async function freePort(): Promise<number> {
-  const server = createServer().listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const { port } = server.address() as AddressInfo;
-  await once(server.close(), "close");
-  return port;
-}
-
 /** Boots the machine, in software emulation if the host has no KVM. */
 export async function bootGuest({ disk, kernel, initrd, key }: GuestDisk): Promise<Guest> {
-  const port = await freePort();
+  const [port] = await freePorts(1);
   const console = join(dirname(disk), "console.log");
   const hasVirtualization = /\b(vmx|svm)\b/.test(await readFile("/proc/cpuinfo", "utf8"));
   const options = [

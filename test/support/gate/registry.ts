@@ -2,7 +2,7 @@ import { hash } from "node:crypto";
 import type { RequestListener } from "node:http";
 
 const mediaType = "application/vnd.oci.image.manifest.v1+json";
-export const digestOf = (text: string): string => `sha256:${hash("sha256", text)}`;
+export const digestOf = (content: Buffer | string): string => `sha256:${hash("sha256", content)}`;
 
 function manifestOf(build: string): string {
   const config = { mediaType: "application/vnd.oci.image.config.v1+json", digest: digestOf(build), size: build.length };
