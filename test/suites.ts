@@ -589,7 +589,10 @@ export const suiteOf = (name: SuiteName): Suite => suites[name];
 /** Returns the files that vitest runs once before a suite (`globalSetup`) and before each of its files (`setupFiles`). */
 export const setupFilesOf = (name: SuiteName) => ({
   globalSetup: (suiteOf(name).setup ?? []).map((what) => `test/support/${what}-setup.ts`),
-  setupFiles: ["register-checkers", "short-stacks", ...(name === "unit" ? ["forbid-processes"] : [])].map(
-    (file) => `test/support/${file}.ts`,
-  ),
+  setupFiles: [
+    "register-checkers",
+    "restore-environment",
+    "short-stacks",
+    ...(name === "unit" ? ["forbid-processes"] : []),
+  ].map((file) => `test/support/${file}.ts`),
 });
