@@ -6,7 +6,18 @@ import { dirname, join } from "node:path";
 import { run } from "../../toolchain/exec.ts";
 import type { OrreryHome } from "../../toolchain/home.ts";
 
-const packages = ["linux-image-amd64", "systemd-sysv", "udev", "dbus", "apparmor", "openssh-server", "procps", "git"];
+const packages = [
+  "linux-image-amd64",
+  "systemd-sysv",
+  "udev",
+  "dbus",
+  "apparmor",
+  "openssh-server",
+  "procps",
+  "git",
+  "iproute2",
+  "e2fsprogs",
+];
 
 /** The location of the checkout in the guest. The cache keeps its path, because some tools have absolute links. */
 export const guestCheckout = "/opt/orrery";
