@@ -108,7 +108,15 @@ export function reportCardNotes(record: StudyRecord): string[] {
       : []),
     ...(scale > 1 ? [`The times of the standard scenarios were multiplied by ${scale}.`] : []),
     ...sharedClusterNotes(record),
+    ...sharedCaveatNotes(decided),
   ];
+}
+
+/** Another slot can slow a network down, for example while it starts its pods. Returns how to rule that out. */
+function sharedCaveatNotes(rows: readonly ReportCardRow[]): string[] {
+  const names = rows.flatMap(({ name, run }) => (hasCaveats(run) && run?.networksBeside ? name : []));
+  if (names.length === 0) return [];
+  return [`To see whether the other networks caused a caveat, add --parallel 1 --restart --only ${names.join(",")}.`];
 }
 
 /** Returns one sentence for each set of passed scenarios that have blind spots in common. */
