@@ -121,7 +121,7 @@ export const suites = {
   custom: {
     level: "ci",
     onlyIfChanged: true,
-    include: e2e("custom", "custom-setup", "roles"),
+    include: e2e("custom", "custom-setup"),
     setup: ["cluster"],
     covers: [
       ...system("custom"),
@@ -320,7 +320,7 @@ export const suites = {
   },
   containers: {
     level: "all",
-    include: e2e("containers"),
+    include: e2e("containers", "roles"),
     setup: ["cluster"],
     covers: ["components/custom", "schema/systems/custom-{containers,pods}.ts", "schema/actions/upgrades.ts"],
   },

@@ -13,6 +13,7 @@ import { type SimulatedPeers, writePeerTables } from "../support/results/peer-re
 import { makeRunFolder, type RunOptions } from "../support/results/results.ts";
 import { simulatedStudy } from "../support/results/studies.ts";
 import { tracesOf } from "../support/results/traces.ts";
+import { sliceOf } from "../support/slice.ts";
 
 const short: RunOptions = { ratePerSecond: 100, warmupMs: 2_000, measureMs: 10_000, killAtMs: 4_000 };
 const outage = { fromMs: 4_002, forMs: 900, manner: "refused" } as const;
@@ -106,7 +107,7 @@ describe.skipIf(!browser.available)("the HTML report in a browser", () => {
     await rm(folder, { recursive: true, force: true });
   });
 
-  describe.each([...Object.keys(variants), "index", ...Object.keys(studies)])("%s", (name) => {
+  describe.each(sliceOf([...Object.keys(variants), "index", ...Object.keys(studies)], 4))("%s", (name) => {
     test.each(["light", "dark"] as const)(
       "loads without errors or network requests in the %s theme",
       async (scheme) => {

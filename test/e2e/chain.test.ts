@@ -119,21 +119,21 @@ describe.skipIf(!cluster.available)("blockchains defined in an experiment file",
     }
   }
 
-  test("adding two lines to the CometBFT example runs two validators twice with the same keys, which forks the chain", async () => {
-    const { file, addedLines } = await writeWithTwins("[0, 1]");
-    expect(addedLines).toHaveLength(2);
-    // These settings only shorten the run.
-    const shorter = ["workload.phases={warmup: 1s, measure: 30s}", "workload.timeout=5s", "network.chain.settle=5s"];
-    const outcome = await runTwins(file, ...shorter);
-    expectVerdict(outcome, "fail");
-    const { checkers = [] } = outcome.summary;
-    const fork = checkers.flatMap(({ violations }) => violations).find(({ kind }) => kind === "forked-chain");
-    expect(fork?.text).toMatch(/^the chain forked at .*twins have 50 % of the voting weight, more than a third/);
-    expect(fork?.proof?.heads.toSorted()).toEqual(["height", "member-2", "member-3"]);
-  });
+  describeExtended("CometBFT with twins", () => {
+    test("adding two lines to the CometBFT example runs two validators twice with the same keys, which forks the chain", async () => {
+      const { file, addedLines } = await writeWithTwins("[0, 1]");
+      expect(addedLines).toHaveLength(2);
+      // These settings only shorten the run.
+      const shorter = ["workload.phases={warmup: 1s, measure: 30s}", "workload.timeout=5s", "network.chain.settle=5s"];
+      const outcome = await runTwins(file, ...shorter);
+      expectVerdict(outcome, "fail");
+      const { checkers = [] } = outcome.summary;
+      const fork = checkers.flatMap(({ violations }) => violations).find(({ kind }) => kind === "forked-chain");
+      expect(fork?.text).toMatch(/^the chain forked at .*twins have 50 % of the voting weight, more than a third/);
+      expect(fork?.proof?.heads.toSorted()).toEqual(["height", "member-2", "member-3"]);
+    });
 
-  describeExtended("CometBFT with one validator that runs twice with the same key", () => {
-    test("does not fork", async () => {
+    test("one validator that runs twice with the same key does not fork the chain", async () => {
       const { file } = await writeWithTwins("[0]");
       expectVerdict(
         await runTwins(file, "workload.phases.measure=40s", "objectives=[{metric: lost_transactions, max: 0}]"),

@@ -7,6 +7,7 @@ import { run } from "../../toolchain/exec.ts";
 import { execute, orrery, removeStack } from "../support/cli.ts";
 import { cluster } from "../support/cluster.ts";
 import { describeExtended } from "../support/extended.ts";
+import { isExtended } from "../support/level.ts";
 import { runExperiment } from "../support/run-experiment.ts";
 import { expectVerdict } from "../support/verdict.ts";
 
@@ -113,7 +114,9 @@ describe.skipIf(!cluster.available)("a defective connector program", () => {
       const files = (await crash.read(log)).split("\n").filter((line) => /^\/[\w/.]+$/.test(line));
       expect(files.toSorted()).toEqual(["/run/orrery/connector/busybox", "/setup/.shared", "/setup/shared/client.txt"]);
     }
-    expect((await runWith("greedy")).reason).toMatch(/runs out of memory/);
-    expect((await runWith("busy", "network.connector.cpuLimit=100m")).reason).toMatch(/ran out of CPU/);
+    if (isExtended) {
+      expect((await runWith("greedy")).reason).toMatch(/runs out of memory/);
+      expect((await runWith("busy", "network.connector.cpuLimit=100m")).reason).toMatch(/ran out of CPU/);
+    }
   });
 });

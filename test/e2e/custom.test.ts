@@ -30,16 +30,22 @@ describe.skipIf(!cluster.available)("custom networks", () => {
     return outcome.summary;
   }
 
-  test("etcd loses no writes in a power failure of all members, unless fsync is disabled", async () => {
-    const example = "custom-power.yaml";
-    await run(example, "pass");
-    const { objectives, faults, durability } = await run(example, "fail", "network.args=[--unsafe-no-fsync]");
+  test("etcd without fsync loses writes in a power failure of all members", async () => {
+    const { objectives, faults, durability } = await run(
+      "custom-power.yaml",
+      "fail",
+      "network.args=[--unsafe-no-fsync]",
+    );
     expect(faults).toMatchObject([{ applied: true }]);
     expect(objectives[0]).toMatchObject({ metric: "lost_writes", met: false });
     expect(durability?.examples?.length).toBeGreaterThan(0);
   });
 
   describeExtended("other examples", () => {
+    test("etcd with fsync loses no writes in that power failure", async () => {
+      await run("custom-power.yaml", "pass");
+    });
+
     test("a run detects lost writes and stale reads in a scripted service that replicates writes too late", async () => {
       const { objectives, history } = await run("custom-script.yaml", "fail");
       const missed = objectives.filter(({ met }) => !met).map(({ metric }) => metric);

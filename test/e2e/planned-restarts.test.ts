@@ -56,27 +56,29 @@ describe.skipIf(!cluster.available)("planned restarts", () => {
     expect(own?.map(({ state }) => state)).toEqual(["held", "held", "held"]);
   });
 
-  test("no crash runs the preStop hook", async () => {
-    const target = (ordinal: number) => ({ ordinals: [ordinal] });
-    const { faults } = await run("pass", {
-      "workload.phases.measure": "48s",
-      // The hook calls a peer, because a mark on the volume would not outlive a wipe or a power failure.
-      "network.preStop": [
-        "python3",
-        "-c",
-        "import http.client as c; c.HTTPConnection('member-1.member', 8080).request('GET', '/hook')",
-      ],
-      faults: [
-        { at: "1s", kind: "wipe", target: target(2) },
-        { at: "9s", kind: "kill", target: target(0) },
-        { at: "15s", kind: "power", target: target(2) },
-        { at: "22s", kind: "corrupt", damage: "truncate", fromEnd: "1B", target: target(0) },
-        { at: "29s", kind: "kill", for: "2s", container: "member", target: target(2) },
-        { at: "38s", kind: "stop", target: target(0) }, // This one proves that the hook would be seen.
-      ],
-      objectives: [{ log: "a peer ran its hook", min: 1, max: 1 }],
+  describeExtended("crashes", () => {
+    test("no crash runs the preStop hook", async () => {
+      const target = (ordinal: number) => ({ ordinals: [ordinal] });
+      const { faults } = await run("pass", {
+        "workload.phases.measure": "48s",
+        // The hook calls a peer, because a mark on the volume would not outlive a wipe or a power failure.
+        "network.preStop": [
+          "python3",
+          "-c",
+          "import http.client as c; c.HTTPConnection('member-1.member', 8080).request('GET', '/hook')",
+        ],
+        faults: [
+          { at: "1s", kind: "wipe", target: target(2) },
+          { at: "9s", kind: "kill", target: target(0) },
+          { at: "15s", kind: "power", target: target(2) },
+          { at: "22s", kind: "corrupt", damage: "truncate", fromEnd: "1B", target: target(0) },
+          { at: "29s", kind: "kill", for: "2s", container: "member", target: target(2) },
+          { at: "38s", kind: "stop", target: target(0) }, // This one proves that the hook would be seen.
+        ],
+        objectives: [{ log: "a peer ran its hook", min: 1, max: 1 }],
+      });
+      expect(faults.filter(({ applied }) => !applied)).toEqual([]);
     });
-    expect(faults.filter(({ applied }) => !applied)).toEqual([]);
   });
 
   describeExtended("planted defects", () => {
