@@ -25,7 +25,8 @@ export async function bootGuest({ disk, kernel, initrd, key }: GuestDisk): Promi
     ...(hasVirtualization ? [["-accel", "kvm"]] : []),
     ["-accel", "tcg,thread=multi"],
     ["-cpu", hasVirtualization ? "max" : "Nehalem", "-smp", "2", "-m", "7168"],
-    ["-kernel", kernel, "-initrd", initrd, "-append", "root=/dev/vda rw console=ttyS0"],
+    // The kernel's defenses against speculative execution make each system call flush the emulator's caches.
+    ["-kernel", kernel, "-initrd", initrd, "-append", "root=/dev/vda rw console=ttyS0 mitigations=off"],
     ["-drive", `file=${disk},format=raw,if=virtio,cache=unsafe`],
     ["-nic", `user,model=virtio-net-pci,restrict=on,hostfwd=tcp:127.0.0.1:${port}-:22`],
     ["-display", "none", "-monitor", "none", "-serial", `file:${console}`],

@@ -107,11 +107,16 @@ describe.skipIf(!isAvailable)(`a virtual machine (needs root on x64, and ${progr
     expect(found.trim().split("\n")).toEqual(["systemd", "cgroup2fs", "Y"]);
   });
 
-  test("doctor finds nothing to warn of, and its test of link faults succeeds", async () => {
+  test("doctor finds every feature of the kernel, and its test of link faults succeeds", async () => {
     await succeed(`${command} local up`);
     await succeed("cat > guest.yaml", faultsInPlace());
     const checks: Check[] = JSON.parse(await succeed(`${command} doctor guest.yaml --json`));
-    expect(checks.filter(({ status }) => status !== "ok")).toEqual([]);
+    const problems = checks.filter(({ status }) => status !== "ok");
+    // The guest has no compilers. It keeps Debian's inotify limit, which is too low only for large networks.
+    expect(
+      problems.map(({ name }) => name),
+      JSON.stringify(problems),
+    ).toEqual(["inotify", "go", "cargo", "cc"]);
     expect(checks.map(({ name }) => name)).toContain("packet queue");
   });
 
