@@ -14,6 +14,7 @@ export const kv = (measureSeconds: number, faults: readonly object[]): string =>
     },
     objectives: [{ metric: "lost_writes", max: 0 }],
     faults,
+    observe: { logs: faults.length === 0 }, // An emulated API server cannot stream the logs and also keep up with faults.
   });
 
 const member = (ordinal: number) => ({ target: { ordinals: [ordinal] } });
