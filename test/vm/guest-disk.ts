@@ -17,6 +17,7 @@ const packages = [
   "git",
   "iproute2",
   "e2fsprogs",
+  "libassuan0", // The cached buildah has only the libraries that the host lacked.
 ];
 
 /** The location of the checkout in the guest. The cache keeps its path, because some tools have absolute links. */

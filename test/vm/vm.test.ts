@@ -109,6 +109,7 @@ describe.skipIf(!isAvailable)(`a virtual machine (needs root on x64, and ${progr
 
   test("doctor finds every feature of the kernel, and its test of link faults succeeds", async () => {
     await succeed(`${command} local up`);
+    await succeed(`${command} images load ${images.join(" ")} --target local`);
     await succeed("cat > guest.yaml", faultsInPlace());
     const checks: Check[] = JSON.parse(await succeed(`${command} doctor guest.yaml --json`));
     const problems = checks.filter(({ status }) => status !== "ok");
