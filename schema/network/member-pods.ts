@@ -2,7 +2,7 @@ import { z } from "zod";
 
 /** The `app.kubernetes.io/component` label value of all pods of a network, including those that serve no operations. */
 export const networkComponent = "network";
-/** The label selector for a network's pods and their volume claims. */
+/** The label selector for a network's pods. */
 export const networkSelector = `app.kubernetes.io/component=${networkComponent}`;
 
 /** The objects of releases keep their own labels. This one has the experiment's name, and marks them and the pods of their StatefulSets. */

@@ -1,6 +1,6 @@
 import { type KubeConfig, StorageV1Api, type V1PersistentVolume, type V1StorageClass } from "@kubernetes/client-node";
 import { dedicatedFileSystemKey, volumeProvisioner } from "../../components/kubernetes/labels.ts";
-import { networkSelector } from "../../schema/network/member-pods.ts";
+import { isOfNetwork } from "../../schema/network/member-pods.ts";
 import { type Check, check } from "../../toolchain/doctor.ts";
 import { coreApi, withClusterErrors } from "../kube-client.ts";
 
@@ -18,41 +18,49 @@ const blockVolumesFix =
 export const folderVolumesCheck = (target: string): Check =>
   check(name, false, `volumes of ${target} are folders`, needed, blockVolumesFix);
 
-/** The location of the existing or planned member volumes. */
-export interface MemberVolumes {
-  readonly namespace: string;
-  /** The StorageClass, or undefined for the cluster's default. */
-  readonly storageClass: string | undefined;
+/**
+ * Checks that new member volumes get dedicated file systems. On a shared file system, a power fault would also affect
+ * other volumes.
+ *
+ * @param storageClass Undefined for the cluster's default
+ * @throws EnvironmentError if the cluster does not respond
+ */
+export async function powerFaultCheck(config: KubeConfig, storageClass: string | undefined): Promise<Check> {
+  const classes = await withClusterErrors(config, () => config.makeApiClient(StorageV1Api).listStorageClass());
+  const wanted = classes.items.find(({ metadata }) =>
+    storageClass === undefined
+      ? metadata?.annotations?.[defaultClassAnnotation] === "true"
+      : metadata?.name === storageClass,
+  );
+  const problem = wanted === undefined ? undefined : problemOf(wanted);
+  return check(name, problem === undefined, problem?.found ?? "volumes are file systems", needed, problem?.fix ?? "");
 }
 
 /**
- * Checks that member volumes have dedicated file systems. On a shared file system, a power fault would also affect
- * other volumes.
+ * Checks that the volumes of a deployed network have dedicated file systems.
  *
  * @throws EnvironmentError if the cluster does not respond
  */
-export async function powerFaultCheck(config: KubeConfig, { namespace, storageClass }: MemberVolumes): Promise<Check> {
-  return await withClusterErrors(config, async () => {
-    const [classes, claims, volumes] = await Promise.all([
-      config.makeApiClient(StorageV1Api).listStorageClass(),
-      coreApi(config).listNamespacedPersistentVolumeClaim({ namespace, labelSelector: networkSelector }),
-      coreApi(config).listPersistentVolume(),
-    ]);
-    const used = new Set(claims.items.map(({ spec }) => spec?.volumeName));
-    const old = volumes.items.filter(({ metadata }) => used.has(metadata?.name)).filter(isFolder);
-    if (old.length > 0) {
-      const found = `${old.length} existing member volumes are folders and cannot be converted`;
-      const fix = "Deploy the experiment under another name, or destroy it first, which deletes its data.";
-      return check(name, false, found, needed, fix);
-    }
-    const wanted = classes.items.find(({ metadata }) =>
-      storageClass === undefined
-        ? metadata?.annotations?.[defaultClassAnnotation] === "true"
-        : metadata?.name === storageClass,
-    );
-    const problem = wanted === undefined ? undefined : problemOf(wanted);
-    return check(name, problem === undefined, problem?.found ?? "volumes are file systems", needed, problem?.fix ?? "");
-  });
+export async function deployedVolumesCheck(config: KubeConfig, namespace: string): Promise<Check> {
+  const [used, volumes] = await withClusterErrors(config, () =>
+    Promise.all([volumesOfNetwork(config, namespace), coreApi(config).listPersistentVolume()]),
+  );
+  const hasFolder = volumes.items.filter(({ metadata }) => used.has(metadata?.name)).some(isFolder);
+  const found = "the deployed network has folders as volumes, which cannot be converted";
+  const fix = "Deploy the experiment under another name, or add --fresh, which deletes the network's data.";
+  return check(name, !hasFolder, found, needed, fix);
+}
+
+/** Returns the names of the network's volumes. Their claims lack the network's label, so its pods identify them. */
+async function volumesOfNetwork(config: KubeConfig, namespace: string): Promise<Set<string | undefined>> {
+  const [claims, pods] = await Promise.all([
+    coreApi(config).listNamespacedPersistentVolumeClaim({ namespace }),
+    coreApi(config).listNamespacedPod({ namespace }),
+  ]);
+  const volumes = pods.items.filter(isOfNetwork).flatMap(({ spec }) => spec?.volumes ?? []);
+  const mounted = new Set(volumes.flatMap(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName ?? []));
+  const own = claims.items.filter(({ metadata }) => mounted.has(metadata?.name ?? ""));
+  return new Set(own.map(({ spec }) => spec?.volumeName));
 }
 
 /** Returns true if a volume is known to be a folder. The fault agents verify other volumes before they act on them. */

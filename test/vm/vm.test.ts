@@ -54,9 +54,7 @@ describe.skipIf(!isAvailable)(`a virtual machine (needs root on x64, and ${progr
       process.stderr.write(text);
       if (text.includes("driver workers have joined")) whenLoaded?.();
     };
-    const { summary, stderr } = parseRun(
-      await guest.run(`${command} run guest.yaml --json --discard-data`, { onStderr }),
-    );
+    const { summary, stderr } = parseRun(await guest.run(`${command} run guest.yaml --json --fresh`, { onStderr }));
     expect(stderr).not.toMatch(/^warning: .*(packet queue|link faults|cgroup|AppArmor|kernel)/im);
     expect(summary.reasons.filter(({ machine }) => !machine)).toEqual([]);
     expect(summary.faults.filter(({ applied }) => !applied)).toEqual([]);

@@ -1,7 +1,13 @@
 /** The checks before a deployment, for every entry point. See docs/decisions/0055-one-list-of-checks.md. */
 
 import { requirePrerequisites } from "../prepare/find-cluster.ts";
-import { requireImagesOfPlan, requireLinkFaults, requirePreflight, requireSupportedFaults } from "./cluster-checks.ts";
+import {
+  requireImagesOfPlan,
+  requireLinkFaults,
+  requireOwnFileSystems,
+  requirePreflight,
+  requireSupportedFaults,
+} from "./cluster-checks.ts";
 import { requireInitialData } from "./initial-data.ts";
 import {
   requireKeptData,
@@ -49,6 +55,7 @@ export const clusterChecks: readonly DeploymentCheck<ProposalOnCluster>[] = [
   { check: requireKeptData },
   { check: requireSupportedChange },
   { check: requirePreflight },
+  { check: requireOwnFileSystems, skippedBy: programs("A Run with `fresh` replaces the volumes later in the update.") },
   { check: requireLinkFaults, skippedBy: { preview: "The check starts a pod on each node." } },
   { check: requireIdleStack, skippedBy: programs("Pulumi has already locked the stack for this program.") },
   { check: requireNoActiveRun, skippedBy: { preview: "A preview does not disturb a run." } },

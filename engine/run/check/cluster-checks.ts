@@ -1,11 +1,14 @@
 /** The checks that a cluster can run an experiment. They turn the findings that `orrery doctor` lists into errors. */
 
 import { ApiException } from "@kubernetes/client-node";
+import { namespaceOf } from "../../../components/names.ts";
 import { faultsNeed } from "../../../components/workload/run-spec.ts";
 import { EnvironmentError } from "../../../schema/errors.ts";
 import { requireImages } from "../../../targets/images.ts";
+import { kubeConfigOf } from "../../../targets/kube-client.ts";
 import { architectureCheckName } from "../../../targets/preflight/image-architectures.ts";
 import { controllerCheckName } from "../../../targets/preflight/ingress-checks.ts";
+import { deployedVolumesCheck } from "../../../targets/preflight/volume-file-systems.ts";
 import type { Check } from "../../../toolchain/doctor.ts";
 import { earlyFaultChecks, linkFaultChecks } from "./fault-support.ts";
 import { capabilityChecks, conflictChecks, renderPlan } from "./preflight.ts";
@@ -33,6 +36,17 @@ export async function requirePreflight(proposal: ProposalOnCluster): Promise<voi
       if (status === "warn" && reportedWarnings.includes(name)) reporter.warn(`${found}; needed: ${needed}`);
     requirePassed(checks, one.experiment.name, `context "${connection.context}"`);
   }
+}
+
+/** @throws EnvironmentError if a power fault was added to a network whose volumes are folders */
+export async function requireOwnFileSystems({
+  plan: { experiment },
+  kept,
+  connection,
+}: ProposalOnCluster): Promise<void> {
+  if (kept === undefined || !faultsNeed(experiment, "own-file-system")) return;
+  const volumes = await deployedVolumesCheck(kubeConfigOf(connection), namespaceOf(experiment.name));
+  requirePassed([volumes], experiment.name, `context "${connection.context}"`);
 }
 
 /** @throws EnvironmentError if the kernels of the nodes do not support the experiment's link faults */

@@ -1,5 +1,5 @@
 import type { TargetConnection } from "../../../components/cluster-target.ts";
-import { agentName, namespaceOf } from "../../../components/names.ts";
+import { agentName } from "../../../components/names.ts";
 import { changesLinks, faultsNeed } from "../../../components/workload/run-spec.ts";
 import type { Experiment } from "../../../schema/experiment.ts";
 import { faultKindsOf, kindNeeds, type WrittenFaultKind } from "../../../schema/faults/faults.ts";
@@ -40,17 +40,13 @@ export async function earlyFaultChecks(
     const facts = await fetchNodeFacts(running, experiment);
     if (facts.nodes.length > 0) checks.push(...faultChecks(kinds, facts)); // Nodes may still be starting.
   }
-  if (hasFolderVolumes) checks.push(await fileSystemCheck(chosen, running, experiment));
+  if (hasFolderVolumes) checks.push(await fileSystemCheck(chosen, running));
   return checks;
 }
 
-async function fileSystemCheck(
-  chosen: ChosenTarget,
-  connection: TargetConnection,
-  { name }: Experiment,
-): Promise<Check> {
+async function fileSystemCheck(chosen: ChosenTarget, connection: TargetConnection): Promise<Check> {
   const { storageClass } = await targetTraits(chosen.name, chosen.settings.options);
-  return await powerFaultCheck(kubeConfigOf(connection), { namespace: namespaceOf(name), storageClass });
+  return await powerFaultCheck(kubeConfigOf(connection), storageClass);
 }
 
 /**
@@ -126,7 +122,7 @@ export async function unsupportedFaults(
   for (const kind of kinds) {
     const kernel = kindNeeds(kind, "packet-duplication") ? kernels?.duplication : kernels?.queue;
     const checks = kind in linkFaults ? [kernel] : faultChecks([kind], facts);
-    if (kindNeeds(kind, "own-file-system")) checks.push(await fileSystemCheck(chosen, connection, experiment));
+    if (kindNeeds(kind, "own-file-system")) checks.push(await fileSystemCheck(chosen, connection));
     const failed = checks.find((check) => check?.status === "fail");
     if (failed !== undefined) unsupported.set(kind, `${failed.found}; needed: ${failed.needed}`);
   }

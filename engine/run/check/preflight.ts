@@ -74,9 +74,7 @@ export async function capabilityChecks(rendered: RenderedPlan): Promise<Check[]>
     ...(hasAgentMemberFaults(experiment)
       ? [await memberAgentCheck(config, agentObjects(namespace, images, changesNodes(experiment)))]
       : []),
-    ...(faultsNeed(experiment, "own-file-system")
-      ? [await powerFaultCheck(config, { namespace, storageClass: traits.storageClass })]
-      : []),
+    ...(faultsNeed(experiment, "own-file-system") ? [await powerFaultCheck(config, traits.storageClass)] : []),
   ];
   if (missing === undefined) return checks;
   return checks.map((check) => (check.name === "images" ? { ...check, found: missing.what, fix: missing.fix } : check));
@@ -126,7 +124,7 @@ export async function doctorFaultChecks(
   const config = kubeConfigOf(connection);
   const checks = await Promise.all([
     linkCheck(traits, config, "doctor", (image) => `orrery.dev/${image}:sample`),
-    powerFaultCheck(config, { namespace: namespaceOf("doctor"), storageClass: traits.storageClass }),
+    powerFaultCheck(config, traits.storageClass),
   ]);
   return checks.map((check) => (check.status === "fail" ? { ...check, status: "warn" } : check));
 }

@@ -3,18 +3,17 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { kubeConfigOf } from "../../../../targets/kube-client.ts";
-import { powerFaultCheck } from "../../../../targets/preflight/volume-file-systems.ts";
+import { deployedVolumesCheck, powerFaultCheck } from "../../../../targets/preflight/volume-file-systems.ts";
 import { type StubCluster, stubCluster, writeKubeconfig } from "../../../support/stubs/stub-cluster.ts";
 
 const ownFileSystem = "orrery.dev/own-file-system";
 const orreryProvisioner = "orrery.dev/volume-provisioner";
 
-async function runPowerFaultCheck(items: NonNullable<StubCluster["items"]>) {
+async function connect(items: NonNullable<StubCluster["items"]>) {
   const folder = await mkdtemp(join(tmpdir(), "orrery-power-"));
   onTestFinished(() => rm(folder, { recursive: true }));
   const kubeconfig = await writeKubeconfig(join(folder, "config"), "it", await stubCluster({ items }));
-  const config = kubeConfigOf({ name: "context", kubeconfig, context: "it" });
-  return await powerFaultCheck(config, { namespace: "orrery-kv", storageClass: undefined });
+  return kubeConfigOf({ name: "context", kubeconfig, context: "it" });
 }
 
 const defaultClass = (provisioner: string, annotations: object = {}) => ({
@@ -49,13 +48,22 @@ test.each([
   ],
   ["rejects an embedded cluster from an earlier release", defaultClass(orreryProvisioner), "fail", "earlier version"],
 ])("the preflight check for power faults %s", async (_, items, status, found) => {
-  expect(await runPowerFaultCheck(items)).toMatchObject({ status, found: expect.stringContaining(found) });
+  expect(await powerFaultCheck(await connect(items), undefined)).toMatchObject({
+    status,
+    found: expect.stringContaining(found),
+  });
 });
 
 test("the preflight check for power faults rejects existing member volumes that are plain folders, not separate file systems", async () => {
-  const volume = (annotations: object) => ({
-    ...defaultClass(orreryProvisioner, { [ownFileSystem]: "true" }),
-    persistentvolumeclaims: [{ spec: { volumeName: "pvc-1" } }],
+  const volume = (annotations: object, component = "network") => ({
+    // A StatefulSet gives its claims only the labels of its selector.
+    persistentvolumeclaims: [{ metadata: { name: "data-kv-0" }, spec: { volumeName: "pvc-1" } }],
+    pods: [
+      {
+        metadata: { labels: { "app.kubernetes.io/component": component } },
+        spec: { containers: [], volumes: [{ name: "data", persistentVolumeClaim: { claimName: "data-kv-0" } }] },
+      },
+    ],
     persistentvolumes: [
       {
         metadata: {
@@ -66,10 +74,12 @@ test("the preflight check for power faults rejects existing member volumes that 
       },
     ],
   });
-  expect(await runPowerFaultCheck(volume({ [ownFileSystem]: "true" }))).toMatchObject({ status: "ok" });
-  expect(await runPowerFaultCheck(volume({}))).toMatchObject({
+  const check = async (items: ReturnType<typeof volume>) => deployedVolumesCheck(await connect(items), "orrery-kv");
+  expect(await check(volume({ [ownFileSystem]: "true" }))).toMatchObject({ status: "ok" });
+  expect(await check(volume({}, "conductor"))).toMatchObject({ status: "ok" });
+  expect(await check(volume({}))).toMatchObject({
     status: "fail",
-    found: "1 existing member volumes are folders and cannot be converted",
-    fix: expect.stringContaining("destroy it first"),
+    found: "the deployed network has folders as volumes, which cannot be converted",
+    fix: expect.stringContaining("--fresh"),
   });
 });
