@@ -117,6 +117,16 @@ export interface FaultHandler {
   readonly unverifiedReason: string;
 }
 
+/** Returns a pod from the run's pod watch, if there is one. A loop can call it without loading the API server. */
+export const latestPod = (
+  {
+    watchedPod,
+    kubernetes,
+    spec,
+  }: Pick<FaultContext, "watchedPod" | "spec"> & { kubernetes: Pick<FaultContext["kubernetes"], "pod"> },
+  name: string,
+): Promise<Pod | undefined> => (watchedPod ? watchedPod(name) : kubernetes.pod(spec.pods.namespace, name));
+
 /** Reads a pod from the API server, narrowed to the fault's container if the fault names one. */
 export async function readTargetPod(
   { kubernetes, spec }: BasicFaultContext,

@@ -3,18 +3,20 @@ import { messageOf } from "../../../schema/errors.ts";
 import { faultTraits } from "../../../schema/faults/faults.ts";
 import { narrowToContainer, type Pod } from "../pod.ts";
 import { reportsStop } from "./container-scripts.ts";
-import { addObservation, type FaultContext, type FaultHandler, type MutableEvidence, recordLeader } from "./context.ts";
+import {
+  addObservation,
+  type FaultContext,
+  type FaultHandler,
+  latestPod,
+  type MutableEvidence,
+  recordLeader,
+} from "./context.ts";
 import { crashReplacement } from "./crash-again.ts";
 import type { RoleWatch } from "./role-watch.ts";
 import { crashCommandOf, formatExecResult } from "./signal-scripts.ts";
 
 const pollMs = 20;
 const podPollMs = 100;
-/**
- * If a fault has more members than this, their pods are read from the run's pod watch instead of polling the API
- * server.
- */
-const maxPolledPods = 5;
 /**
  * Returns the timeout for the crash command. It grows with the number of members, because a node starts many exec
  * sessions slowly.
@@ -213,13 +215,11 @@ async function pollPods(
   evidence: MutableEvidence,
   updateMember: UpdateMemberEvidence,
 ): Promise<void> {
-  const { namespace } = context.spec.pods;
-  const watched = evidence.members.length > maxPolledPods && context.watchedPod;
   const before = JSON.stringify(evidence.members);
   for (const member of evidence.members.filter(({ readyAtMs }) => readyAtMs === null)) {
     let pod: Pod | undefined;
     try {
-      pod = await (watched ? watched(member.pod) : context.kubernetes.pod(namespace, member.pod));
+      pod = await latestPod(context, member.pod);
     } catch (error) {
       addObservation(evidence, context, `pod ${member.pod} could not be looked at: ${messageOf(error)}`);
       continue;

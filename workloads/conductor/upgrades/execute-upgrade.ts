@@ -8,6 +8,7 @@ import {
   createLeaderTracker,
   type FaultContext,
   type FaultTimes,
+  latestPod,
   type MutableEvidence,
 } from "../faults/context.ts";
 import { crashReplacement } from "../faults/crash-again.ts";
@@ -42,7 +43,7 @@ export async function executeUpgrade(
   context: UpgradeContext,
   earlier: FaultEvidence | undefined,
 ): Promise<void> {
-  const { spec, kubernetes, heights, now, over } = context;
+  const { spec, heights, now, over } = context;
   const measureFromMs = times.latestAtMs - spec.phases.measureMs;
   // The members of a coordinated upgrade are watched during the whole measure phase.
   const start = planned.switch === undefined ? times : { ...times, plannedAtMs: measureFromMs };
@@ -60,7 +61,7 @@ export async function executeUpgrade(
       if (planned.switch === undefined) return await rollOut(upgrade, loadOver);
       const { when: event, atMs } = planned;
       if (heights === undefined || !isBlockEvent(event)) throw new Error("a coordinated upgrade needs a block");
-      const { watchedPod: readPod = (name) => kubernetes.pod(spec.pods.namespace, name) } = context;
+      const readPod = (name: string) => latestPod(context, name);
       evidence.plannedAtMs = evidence.actedAtMs ?? measureFromMs + atMs;
       const propose = (height: number) => proposeUpgrade(planned, context, evidence, height);
       await coordinate(upgrade, { event, limitMs: measureFromMs + atMs, heights, readPod, loadOver, propose });
