@@ -38,6 +38,7 @@ async function measure(checkout: string, slots: string): Promise<number> {
   };
   const file = await experimentIn(checkout);
   await orrery("images", "build", "fault-agent", file);
+  await orrery("local", "down"); // Each checkout starts the cluster with its own settings.
   await orrery("local", "up");
   const results = await mkdtemp(join(folder, "results-"));
   const startMs = performance.now();

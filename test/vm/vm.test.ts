@@ -48,12 +48,9 @@ describe.skipIf(!isAvailable)(`a virtual machine (needs root on x64, and ${progr
   }
 
   /** Runs an experiment. The machine's slowness may make the run invalid, but nothing else may. */
-  async function run(experiment: string, whenLoaded?: () => void): Promise<Summary> {
+  async function run(experiment: string): Promise<Summary> {
     await succeed("cat > guest.yaml", experiment);
-    const onStderr = (text: string): void => {
-      process.stderr.write(text);
-      if (text.includes("driver workers have joined")) whenLoaded?.();
-    };
+    const onStderr = (text: string) => process.stderr.write(text);
     const { summary, stderr } = parseRun(await guest.run(`${command} run guest.yaml --json --fresh`, { onStderr }));
     expect(stderr).not.toMatch(/^warning: .*(packet queue|link faults|cgroup|AppArmor|kernel)/im);
     expect(summary.reasons.filter(({ machine }) => !machine)).toEqual([]);
@@ -132,14 +129,15 @@ describe.skipIf(!isAvailable)(`a virtual machine (needs root on x64, and ${progr
     expect(properties?.find(({ name }) => name === "rollout")?.state).toBe("held");
   });
 
-  test("a run reports that its driver was throttled", async () => {
+  test("a run reports that its driver was throttled", { timeout: longRunMs }, async () => {
     const groupOfDriver = "/sys/fs/cgroup$(cut -d: -f3 /proc/$(pgrep -nf 'node .*workloads/driver[.]ts')/cgroup)";
-    let throttled: Promise<string> | undefined;
-    const { warnings, reasons } = await run(kv(40, []), () => {
-      throttled ??= succeed(`echo 5000 100000 > ${groupOfDriver}/cpu.max`);
-    });
-    await throttled;
-    expect([...warnings, ...reasons].map(({ text }) => text).join("\n")).toContain("worker 0 was throttled");
+    const conductorLog = "~/.orrery/clusters/local/data/pod-logs/*_conductor-*/*/*.log";
+    await succeed(`${command} destroy guest.yaml`);
+    // The command may report the start of the load too late, so the guest waits for it in the new conductor's log.
+    const throttle = `until grep -qs 'all workers have joined' ${conductorLog}; do sleep 2; done
+      echo 5000 100000 > ${groupOfDriver}/cpu.max`;
+    const [{ warnings, reasons }] = await Promise.all([run(kv(60, [])), succeed(throttle)]);
+    expect([...warnings, ...reasons].map(({ text }) => text).join("\n")).toContain("Worker 0 was throttled");
   });
 
   test("`local down` leaves nothing", async () => {
