@@ -37,7 +37,7 @@ async function measure(checkout: string, slots: string): Promise<number> {
     return outcome;
   };
   const file = await experimentIn(checkout);
-  await orrery("images", "build", "fault-agent", file);
+  await orrery("images", "build", "driver", "fault-agent", "shell", file);
   await orrery("local", "down"); // Each checkout starts the cluster with its own settings.
   await orrery("local", "up");
   const results = await mkdtemp(join(folder, "results-"));

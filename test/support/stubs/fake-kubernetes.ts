@@ -162,8 +162,15 @@ export class FakeKubernetes {
   create(name: string, ready: boolean): string {
     this.#created += 1;
     const uid = `uid-${this.#created}`;
-    this.pods.set(name, { uid, ready });
+    this.update(name, { uid, ready });
     return uid;
+  }
+
+  /** Stores a pod and reports it to the watches. */
+  update(name: string, pod: FakePod): void {
+    this.pods.set(name, pod);
+    const event = JSON.stringify({ type: "MODIFIED", object: podObject(name, pod) });
+    for (const watch of this.#watches) watch.write(`${event}\n`);
   }
 
   #delete(response: ServerResponse, name: string, pod: FakePod, body: { preconditions?: { uid?: string } }): void {

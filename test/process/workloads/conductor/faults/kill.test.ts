@@ -38,10 +38,10 @@ function simulateRecovery(electMs: number, readyMs: number): void {
         }
       }
       await sleep(readyMs - electMs);
-      stage.kubernetes.create(name, false);
+      const uid = stage.kubernetes.create(name, false);
       await victim?.restart();
       await sleep(100);
-      stage.kubernetes.pods.set(name, { uid: stage.kubernetes.pods.get(name)?.uid ?? "", ready: true });
+      stage.kubernetes.update(name, { uid, ready: true });
     })();
   };
 }
