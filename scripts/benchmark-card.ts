@@ -38,6 +38,7 @@ async function measure(checkout: string, slots: string): Promise<number> {
   };
   const file = await experimentIn(checkout);
   await orrery("images", "build", "driver", "fault-agent", "shell", file);
+  await orrery("env", "--tools");
   await orrery("local", "down"); // Each checkout starts the cluster with its own settings.
   await orrery("local", "up");
   const results = await mkdtemp(join(folder, "results-"));
