@@ -8,6 +8,7 @@ import { clusterDown } from "../../local/cluster/index.ts";
 import { memberFaultKinds } from "../../schema/faults/faults.ts";
 import { linkFaultKinds } from "../../schema/faults/link-faults.ts";
 import { parseExperiment } from "../../schema/load.ts";
+import { raiseInotifyLimit } from "../../schema/logs/inotify.ts";
 import type { Summary } from "../../schema/results/summary.ts";
 import type { Check } from "../../toolchain/doctor.ts";
 import { exec } from "../../toolchain/exec.ts";
@@ -106,13 +107,12 @@ describe.skipIf(!isAvailable)(`a virtual machine (needs root on x64, and ${progr
     await succeed(`${command} local up`);
     await succeed(`${command} images load ${images.join(" ")} --target local`);
     await succeed("cat > guest.yaml", faultsInPlace());
+    // Doctor advises a higher inotify limit for large networks. The runs below must work with Debian's default.
+    await succeed(raiseInotifyLimit.replace("sudo ", ""));
     const checks: Check[] = JSON.parse(await succeed(`${command} doctor guest.yaml --json`));
-    const problems = checks.filter(({ status }) => status !== "ok");
-    // The guest has no compilers. It keeps Debian's inotify limit, which is too low only for large networks.
-    expect(
-      problems.map(({ name }) => name),
-      JSON.stringify(problems),
-    ).toEqual(["inotify", "go", "cargo", "cc"]);
+    await succeed("sysctl -w fs.inotify.max_user_instances=128");
+    const missingCompilers = ["go", "cargo", "cc"];
+    expect(checks.filter(({ name, status }) => status !== "ok" && !missingCompilers.includes(name))).toEqual([]);
     expect(checks.map(({ name }) => name)).toContain("packet queue");
   });
 
@@ -131,10 +131,13 @@ describe.skipIf(!isAvailable)(`a virtual machine (needs root on x64, and ${progr
 
   test("a run reports that its driver was throttled", { timeout: longRunMs }, async () => {
     const groupOfDriver = "/sys/fs/cgroup$(cut -d: -f3 /proc/$(pgrep -nf 'node .*workloads/driver[.]ts')/cgroup)";
-    const conductorLog = "~/.orrery/clusters/local/data/pod-logs/*_conductor-*/*/*.log";
-    await succeed(`${command} destroy guest.yaml`);
+    const newLogs = "find ~/.orrery/clusters/local/data/pod-logs -path '*_conductor-*.log' -newer destroyed";
+    await succeed(`${command} destroy guest.yaml && touch destroyed`);
     // The command may report the start of the load too late, so the guest waits for it in the new conductor's log.
-    const throttle = `until grep -qs 'all workers have joined' ${conductorLog}; do sleep 2; done
+    const throttle = `until grep -qs 'all workers have joined' /dev/null $(${newLogs}); do
+        [ $SECONDS -lt 1800 ] || { echo "the load did not start"; exit 1; }
+        sleep 2
+      done
       echo 5000 100000 > ${groupOfDriver}/cpu.max`;
     const [{ warnings, reasons }] = await Promise.all([run(kv(60, [])), succeed(throttle)]);
     expect([...warnings, ...reasons].map(({ text }) => text).join("\n")).toContain("Worker 0 was throttled");
