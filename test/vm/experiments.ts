@@ -42,20 +42,27 @@ export function faultsInPlace(): string {
   );
 }
 
-/** Returns the faults that replace pods. Each turn is long enough for one replacement. */
+/**
+ * Returns the faults that replace pods, as a sequence, because their durations vary widely in emulation.
+ *
+ * @param turnSeconds The time to allow for one replacement
+ */
 export function replacingFaults(turnSeconds: number): string {
-  const turns = [
-    [{ kind: "start", ...member(2) }],
-    [
-      { kind: "memory", ...member(0) },
-      { kind: "stop", ...member(1) },
-    ],
-    [{ kind: "corrupt", damage: "truncate", fromEnd: "1B", ...member(0) }],
-    [{ kind: "wipe", ...member(2) }],
-    [{ kind: "power", ...everyMember }],
-    [{ kind: "evict", ...member(0) }],
-    [{ kind: "rolling-restart" }],
+  const faults = [
+    { kind: "start", ...member(2) },
+    { kind: "memory", ...member(0) },
+    { kind: "stop", ...member(1) },
+    { kind: "corrupt", damage: "truncate", fromEnd: "1B", ...member(0) },
+    { kind: "wipe", ...member(2) },
+    { kind: "power", ...everyMember },
+    { kind: "evict", ...member(0) },
+    { kind: "rolling-restart" },
   ];
-  const faults = turns.flatMap((turn, index) => turn.map((fault) => ({ ...fault, at: `${5 + turnSeconds * index}s` })));
-  return kv(5 + turnSeconds * (turns.length + 2), faults);
+  const sequence = faults.map((fault, index) => {
+    const previous = faults[index - 1];
+    return { ...fault, name: fault.kind, at: previous === undefined ? "5s" : { after: previous.kind, delay: "5s" } };
+  });
+  // The power failure and the rolling restart each replace three pods.
+  const replacements = faults.length + 4;
+  return kv(turnSeconds * replacements, sequence);
 }
