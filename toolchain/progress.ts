@@ -83,6 +83,9 @@ export function lineProgress(write: (line: string) => void): Progress {
     update(task, step) {
       if (Date.now() - (last.get(task) ?? 0) < 10_000) return;
       last.set(task, Date.now());
+      // A count without a unit or a total means nothing to the reader, so the line names the current step instead.
+      if (step.detail !== undefined && step.unit === undefined && step.total === undefined)
+        return write(`${task}: ${step.detail}`);
       const total = step.total === undefined ? "" : ` of ${formatAmount(step.total, step.unit)}`;
       const left = step.etaMs === undefined ? "" : `, about ${Math.ceil(step.etaMs / 1000)} s left`;
       write(`${task}: ${formatAmount(step.done, step.unit)}${total}${left}`);
