@@ -4,7 +4,7 @@
  *
  *     node scripts/benchmark-card.ts <light | cometbft> [other checkout] [cards = 3]
  */
-import { mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
+import { cp, mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { execute } from "../test/support/cli.ts";
@@ -24,6 +24,7 @@ const folder = await mkdtemp(join(tmpdir(), "orrery-card-"));
 async function experimentIn(checkout: string): Promise<string> {
   const text = network === "light" ? light : await readFile(join(checkout, `examples/${network}.yaml`), "utf8");
   const file = join(folder, `${network}.yaml`);
+  await cp(join(checkout, "examples/setup"), join(folder, "setup"), { recursive: true });
   await writeFile(file, text.replace(/^card:.*\n/m, "")); // The other checkout may not have the planned restarts.
   return file;
 }
