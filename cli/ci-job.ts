@@ -110,7 +110,7 @@ async function readTasks(patterns: readonly string[], options: JobOptions, sessi
   const stored = await readBaselines(process.cwd(), options.baselines, options.base);
   const tasks: Task[] = [];
   for (const file of files) {
-    if (isStudy(String(await readTextFile(file, "examples/kv.yaml")))) {
+    if (isStudy(String(await readTextFile(file, "kv.yaml")))) {
       const study = await loadStudy(file, options.set);
       for (const warning of study.base.warnings) session.console.warn(formatProblem(warning));
       tasks.push({ file, study });

@@ -1,47 +1,41 @@
 import type { Command } from "commander";
 import { systemCommands } from "./system-commands.ts";
 
-/** The commands that `--help` starts with. */
-export const firstSteps = `Get a report card for an example blockchain:
-  orrery new cometbft
-  orrery check cometbft.yaml`;
-
-/** The commands as `--help` lists them. Each group heading maps usage lines to descriptions. */
+/** The commands as `--help-all` lists them. Each group heading maps usage lines to descriptions. */
 export const commandGroups: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   "Get started:": {
-    "new [options] [system]": "copy an example blockchain, experiment or study into a new or existing project",
+    "new [options] [system]": "copy an example, or write a Pulumi program or CI workflows",
     "doctor [options] [experiment...]": "check this machine and the cluster target",
-    "check [options] <experiment>": "get a report card: one verdict for each standard crash, partition and other fault",
+    "conformance [options] <system> [url]": "test an experiment's requests and connector before a run",
   },
   "Run experiments:": {
-    "run [options] <experiment...>": "deploy, run and judge an experiment (exit code 0 pass, 1 fail, 2 invalid)",
+    "run [options] <experiment...>": "deploy a network, send load, inject faults, and print a verdict",
+    "check [options] <experiment>": "get a report card: one run for each standard fault",
+    "study [options] <file>": "sweep parameters, find the highest load, or search for faults",
     "rerun [options] <run>": "repeat a run with the same seed and cluster, and list what differs",
-    "study [options] <file>": "run scenarios, sweep parameters, find the highest passing value, or search for faults",
-    "bisect [options] <experiment>":
-      "find the first image that regressed or fails (exit code 0 none, 1 found, 5 inconclusive)",
+    "bisect [options] <experiment>": "find the first image that regressed or fails",
     "watch [options] [experiment]": "watch a run in progress; Ctrl-C does not stop the run",
-    "collect [options] <run>": "collect and judge a run whose command was killed (same exit codes as run)",
+    "collect [options] <run>": "collect and judge a run whose command was killed",
   },
   "Analyze results:": {
     "results [options] [experiment]": "list runs and their verdicts",
-    "ui [options] [run]": "open the web UI: live runs, past runs and comparisons",
+    "report [options] <run>": "print a run's verdict, and write its reports again",
     "logs [options] <run>": "print a run's member logs, faults and exits in time order",
-    "sql [options] <run...>": "query blocks, halts, signers and other raw results with DuckDB SQL (read-only)",
-    "report [options] <run>": "regenerate a run's summary and report from its raw results",
-    "compare [options] <runs...>":
-      "compare runs with a baseline (exit code 0 pass, 1 regression, 2 invalid runs, 5 more runs needed)",
+    "ui [options] [run]": "open the web UI: live runs, past runs and comparisons",
+    "sql [options] <run...>": "query raw results with DuckDB SQL (read-only)",
+    "compare [options] <runs...>": "test runs for a regression against a baseline",
     "baseline <command>": "save and manage baselines for compare",
   },
   "Manage deployed networks:": {
     "preview [options] <experiment...>": "show what up would create or change",
     "up [options] <experiment...>": "deploy an experiment's network without running its workload",
     "status [options] <experiment>": "show the readiness and connections of a network's members",
-    "pods [options] [pod]": "list the deployed pods and their problems, or print the logs of one",
-    "exec [options] <member> [command...]": "open a shell with a member's volume, or run a command in its pod",
-    "open [options] <page> [experiment]": "open a web page, a dashboard or a run's report, or forward <member>:<port>",
-    "save [options] <experiment> <file>": "save a network's volumes and keys to a file, which network.from starts from",
+    "pods [options] [pod]": "list the pods and their problems, or print the logs of one",
+    "exec [options] <member> [command...]": "open a shell with a member's volume, or run a command there",
+    "open [options] <page> [experiment]": "open a web app, a dashboard or a report, or forward a port",
+    "save [options] <experiment> <file>": "save a network's volumes and keys to a file for network.from",
     "destroy [options] <experiment>": "destroy a network and its data; collected results are kept",
-    "gc [options]": "list and delete expired and orphaned networks",
+    "gc [options]": "list and delete expired, orphaned and temporary networks",
     ...systemCommands,
   },
   "Manage clusters and images:": {
@@ -51,15 +45,37 @@ export const commandGroups: Readonly<Record<string, Readonly<Record<string, stri
     "images <command>": "list, build, push and verify images (tagged by content hash)",
   },
   "Integrate with other tools:": {
-    "render [options] <experiment...>": "write an experiment's Kubernetes manifests; needs no cluster",
+    "env [options]": "print the environment variables for the pulumi CLI",
+    "render [options] <experiment...>": "validate an experiment and print its manifests, without a cluster",
     "init [options] <experiment...>": "create an experiment's stack and root secret for the pulumi CLI",
-    "env [options]": 'print environment variables for the pulumi CLI: eval "$(npx orrery env)"',
-    "ci <command>": "run experiments in a CI job, and preview what a pull request changes",
-    "conformance [options] <system> [url]":
-      "test an experiment's requests and connector, or a server against a system's API",
+    "ci <command>": "run experiments in a CI job, and preview pull requests",
     "schema [options]": "print the JSON Schema of experiments, including systems from orrery.config.ts",
     "crd [options]": "print CRDs for Keramik's Network and Simulation (validation only, no controller)",
   },
+};
+
+/** The commands that `--help` lists, each with the arguments of its examples. */
+export const mainCommands: Readonly<Record<string, readonly string[]>> = {
+  new: ["cometbft", "cometbft.yaml --pulumi", "./charts/node --values ci.yaml"],
+  doctor: ["cometbft.yaml"],
+  conformance: ["cometbft.yaml http://localhost:26657"],
+  run: ["cometbft.yaml --destroy", "cometbft.yaml --fresh --set network.replicas=7"],
+  check: ["cometbft.yaml", "cometbft.yaml --only restart-one,wipe"],
+  study: ["break-cometbft.yaml --budget 10m"],
+  results: ["cometbft"],
+  report: ["cometbft --open"],
+  logs: ["cometbft --around damage", "cometbft --member member-0"],
+  ui: ["cometbft"],
+  sql: ["cometbft --query halts", 'cometbft "SELECT member, max(final) FROM chain_heads GROUP BY ALL"'],
+  compare: ["--baseline main cometbft"],
+  up: ["cometbft.yaml"],
+  pods: ["member-0"],
+  exec: ["member-0 -- ls /data"],
+  open: ["member-0:rpc", "prometheus"],
+  destroy: ["cometbft.yaml"],
+  local: ["down"],
+  kind: ["down"],
+  env: ["--tools"],
 };
 
 export const cliCommandNames = Object.values(commandGroups)

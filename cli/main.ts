@@ -1,11 +1,12 @@
-import { Command, CommanderError } from "commander";
+import { type Command, CommanderError } from "commander";
 import { findConfigFile } from "../components/config-file.ts";
-import manifest from "../package.json" with { type: "json" };
 import { EnvironmentError, InputError, RunFailure } from "../schema/errors.ts";
 import { exitCodes } from "../schema/exit-codes.ts";
 import { fileError } from "../toolchain/file-errors.ts";
 import { disableGlobalProxy } from "../toolchain/proxy.ts";
-import { cliCommandNames, commandGroups, firstSteps, loadCommand } from "./command-list.ts";
+import { cliCommandNames } from "./command-list.ts";
+import { createProgram } from "./program.ts";
+import { withPagePaths } from "./terminal/help.ts";
 import { Interrupted, interruptSignals } from "./terminal/interrupt.ts";
 import { surviveClosedPipes } from "./terminal/pipes.ts";
 
@@ -13,14 +14,10 @@ surviveClosedPipes();
 disableGlobalProxy();
 const signals = interruptSignals();
 
-const program = new Command("orrery")
-  .description(
-    `Test a blockchain or another peer-to-peer network under load and faults on Kubernetes, and get a verdict.\n\n${firstSteps}`,
-  )
-  .version(manifest.version)
-  .configureHelp({ subcommandTerm: (command) => `${command.name()} ${command.usage()}` })
-  .exitOverride()
-  .showSuggestionAfterError();
+const called = process.argv.slice(2).find((argument) => cliCommandNames.includes(argument));
+/** The arguments after `--` belong to another program, as in `exec`. */
+const ownArguments = process.argv.slice(2, process.argv.includes("--") ? process.argv.indexOf("--") : undefined);
+let program: Command | undefined;
 
 /** Registers the built-in checkers and presets. They are imported on demand, so that `--help` starts quickly. */
 async function addBuiltIns(command?: string): Promise<void> {
@@ -40,33 +37,10 @@ async function addSystems(): Promise<void> {
   await loadConfig(file);
 }
 
-/** Loads only the invoked command. The others are placeholders for the help text and for suggestions. */
-async function addCommands(): Promise<void> {
-  const called = process.argv.slice(2).find((argument) => cliCommandNames.includes(argument));
-  if (called !== undefined) await addBuiltIns(called);
-  for (const [heading, verbs] of Object.entries(commandGroups)) {
-    program.commandsGroup(heading);
-    for (const [line, description] of Object.entries(verbs)) {
-      const [name = "", ...usage] = line.split(" ");
-      const command =
-        name === called ? inheritSettings(await loadCommand(name)) : new Command(name).usage(usage.join(" "));
-      program.addCommand(command.description(description));
-    }
-  }
-  program.commandsGroup("Help:").helpCommand(true);
-}
-
-/** Sub-commands throw instead of ending the process, so that every exit code is decided in one place. */
-function inheritSettings(command: Command): Command {
-  command.exitOverride();
-  command.commands.forEach(inheritSettings);
-  return command;
-}
-
 /** Removes a help request that follows an unknown command, because the help text would hide the error. */
-function withoutMisplacedHelp(argv: readonly string[]): string[] {
+function withoutMisplacedHelp(root: Command, argv: readonly string[]): string[] {
   const words = argv.slice(2).filter((word, index) => !(word === "help" && index === 0));
-  let command = program;
+  let command = root;
   for (const [index, word] of words.entries()) {
     const isGroup = command.commands.length > 0 && command.registeredArguments.length === 0;
     if (!isGroup || word.startsWith("-") || word === "help") break;
@@ -103,8 +77,11 @@ function exitCodeOf(error: unknown): number {
 warnOfUnknownVariables(process.env);
 try {
   await addSystems();
-  await addCommands();
-  await program.parseAsync(withoutMisplacedHelp(process.argv));
+  if (called !== undefined) await addBuiltIns(called);
+  const wantsAll = ownArguments.includes("--help-all");
+  const argv = wantsAll ? process.argv.with(process.argv.indexOf("--help-all"), "--help") : process.argv;
+  program = await createProgram(called, wantsAll);
+  await program.parseAsync(withoutMisplacedHelp(program, argv));
 } catch (thrown) {
   const error = fileError(thrown) ?? configError(thrown) ?? thrown;
   process.exitCode = exitCodeOf(error);
@@ -113,8 +90,18 @@ try {
       "\ninterrupted; `orrery destroy <experiment>` removes the resources created so far, including uncollected results\n",
     );
   } else if (!(error instanceof CommanderError)) {
-    process.stderr.write(`\norrery: ${await formatError(error)}\n`);
+    process.stderr.write(`\norrery: ${withPagePaths(await formatError(error))}\n`);
+    if (error instanceof InputError) await suggestOtherCommand();
   }
+}
+
+async function suggestOtherCommand(): Promise<void> {
+  const command = program?.commands.find((one) => one.name() === called);
+  const [argument] = command?.args ?? [];
+  if (command === undefined || argument === undefined) return;
+  const { misplacedArgumentHint } = await import("./misplaced-argument.ts");
+  const hint = await misplacedArgumentHint(command.name(), argument, command.getOptionValue("results"));
+  if (hint !== undefined) process.stderr.write(`  ${hint}\n`);
 }
 
 /** Converts a component's `ConfigError` to an input error. It is recognized by name, because its class loads Pulumi. */
@@ -124,7 +111,7 @@ function configError(thrown: unknown): InputError | undefined {
 }
 
 /** Formats an error for the user. Unexpected errors include the stack trace. */
-async function formatError(error: unknown): Promise<string | undefined> {
+async function formatError(error: unknown): Promise<string> {
   if (error instanceof InputError || error instanceof EnvironmentError || error instanceof RunFailure) {
     return error.message;
   }
@@ -134,5 +121,5 @@ async function formatError(error: unknown): Promise<string | undefined> {
   const [reason] = error.message.split("\n", 1);
   return isTransientClusterError(error)
     ? `the cluster did not respond: ${reason}. Retry when it is reachable.`
-    : error.stack;
+    : (error.stack ?? error.message);
 }

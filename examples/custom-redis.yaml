@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../schema/experiment.schema.json
 # Redis with two replicas, called over its own protocol by connectors/redis.ts. The primary stores nothing on disk: after a kill it
 # restarts empty, the replicas copy the empty state, and the run fails. With a log on disk, the run passes:
-#   npx orrery run examples/custom-redis.yaml --set network.env.LOG=yes
+#   npx orrery run custom-redis.yaml --set network.env.LOG=yes
 schema: orrery/v1
 name: redis
 seed: 7

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../schema/experiment.schema.json
 # Stale reads from etcd: a v2 API read is served by one member, which may not know yet that the others have moved on without it.
 # The run fails, and the report shows the shortest history that proves it. With quorum=true, the run passes:
-#   npx orrery run examples/custom-stale-reads.yaml --set 'network.operations.get.get=/v2/keys/{key}?quorum=true'
+#   npx orrery run custom-stale-reads.yaml --set 'network.operations.get.get=/v2/keys/{key}?quorum=true'
 schema: orrery/v1
 name: etcd-v2
 seed: 7

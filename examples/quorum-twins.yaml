@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../schema/experiment.schema.json
 # Four QBFT validators, of which one runs twice with the same key. A partition leaves each copy with a different part of the
 # honest validators. QBFT tolerates one such validator. With two, the chain forks and the run fails:
-#   npx orrery run examples/quorum-twins.yaml --set 'network.twins.of=[0, 1]' --discard-data --destroy
+#   npx orrery run quorum-twins.yaml --set 'network.twins.of=[0, 1]' --discard-data --destroy
 schema: orrery/v1
 name: quorum-twins
 network:

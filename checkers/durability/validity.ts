@@ -128,6 +128,6 @@ function convergenceEvidence(run: MeasuredRun, totals: Totals): Evidence {
 function overruledWarnings({ workers }: MeasuredRun): EvidenceGap[] {
   const overruled = workers.reduce((sum, { result }) => sum + (result.durability?.overruled ?? 0), 0);
   const text = `${overruled} acknowledged writes were discarded by the system's conflict resolution; they do not count as lost.`;
-  const fix = "See workloads/<system>/README.md for when that happens.";
+  const fix = "The system's page in docs/reference explains when that happens.";
   return overruled === 0 ? [] : [{ check: "overruled-writes", text, fix }];
 }

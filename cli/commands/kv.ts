@@ -7,6 +7,7 @@ import { KvClient } from "../kv/client.ts";
 import { commandNames, executeKvCommand, helpText } from "../kv/commands.ts";
 import { readCommands } from "../kv/prompt.ts";
 import { DeployedStore } from "../kv/store.ts";
+import { wrapHelp } from "../terminal/help.ts";
 import { type CommonOptions, deployedArgumentHelp, deployedCommand, openSession } from "../terminal/session.ts";
 
 /**
@@ -22,7 +23,7 @@ const retryMs = { waits: 5_000, later: 120_000 };
 export const command = deployedCommand()
   .argument("<experiment>", deployedArgumentHelp)
   .argument("[command...]", "command to run; if omitted, commands are read from standard input")
-  .addHelpText("after", `\nCommands:\n${helpText().replaceAll(/^/gm, "  ")}`)
+  .addHelpText("after", `\nCommands:\n${wrapHelp(helpText())}`)
   .action(async (experiment: string, words: string[], options: CommonOptions) => {
     const { console, signals } = openSession(options);
     const { name, options: known } = await findExperiment(experiment, options);

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { appendFile, mkdir, readFile, writeFile } from "node:fs/promises";
 import { basename, dirname, join, relative, resolve } from "node:path";
-import { Command, Help } from "commander";
+import { Command } from "commander";
 import { z } from "zod";
 import { allowGit, lacksGitSetting } from "../../ci/git-dependency.ts";
 import { getsReportCard, runnerProblems, workflowFiles } from "../../ci/workflow-files.ts";
@@ -26,6 +26,7 @@ import {
   pulumiProject,
   withSchemaPath,
 } from "../examples.ts";
+import { wrapHelp } from "../terminal/help.ts";
 import { type CommonOptions, openSession } from "../terminal/session.ts";
 
 interface NewOptions extends CommonOptions {
@@ -43,9 +44,8 @@ const gitignoreEntries = [
 ];
 
 function examplesHelp(): string {
-  const list = (names: readonly string[]) => new Help().boxWrap(names.join(", "), 78).replaceAll(/^/gm, "  ");
   return exampleGroups()
-    .map(([heading, names]) => `\n${heading}:\n${list(names)}`)
+    .map(([heading, names]) => `\n${heading}:\n${wrapHelp(names.join(", "))}`)
     .join("\n");
 }
 
@@ -127,7 +127,7 @@ export const command = new Command()
       .join("");
     for (const file of reused) console.info(`${experiment} uses your existing ${file}, which was not overwritten`);
     if (draft !== undefined) console.info(`complete the lines of ${experiment} that are marked ${draftMark}`);
-    const next = options.pulumi === true ? await pulumiSteps(install) : nextSteps(experiment, install);
+    const next = options.pulumi === true ? await pulumiSteps(install) : await nextSteps(experiment, install);
     console.result(`written: ${written.join(", ")}\n${next}`, written);
   });
 
@@ -189,9 +189,12 @@ async function experimentSubject(file: string, example: string | undefined): Pro
 }
 
 /** Returns the commands that use a file, after `install` if the project is new. */
-function nextSteps(file: string, install: string): string {
+async function nextSteps(file: string, install: string): Promise<string> {
   if (isStudy(readFileSync(file, "utf8"))) return `run it: ${install}npx orrery study ${file}`;
-  return `run it: ${install}npx orrery run ${file} --destroy\nthen get a report card: npx orrery check ${file}`;
+  const run = `run it: ${install}npx orrery run ${file} --destroy`;
+  const [document] = documentsIn(await readSource(file));
+  const hasTwins = document?.valueAt(["network", "twins"]) !== undefined; // A report card assumes honest validators.
+  return hasTwins ? run : `${run}\nthen get a report card: npx orrery check ${file}`;
 }
 
 async function pulumiSteps(install: string): Promise<string> {

@@ -9,6 +9,7 @@ import type { SqlResult } from "../../analysis/sql/database.ts";
 import { namedQueries, type QueryName } from "../../analysis/sql/queries.ts";
 import { findStudy, readStudy, studyTableFile } from "../../analysis/study/folders.ts";
 import { fileInputError } from "../../schema/errors.ts";
+import { withPagePaths, wrapHelp } from "../terminal/help.ts";
 import { openSession, type ResultsOptions } from "../terminal/session.ts";
 
 interface SqlOptions extends ResultsOptions {
@@ -18,20 +19,15 @@ interface SqlOptions extends ResultsOptions {
 
 /** Returns the help text. The tables depend on the registered checkers, so it is not built when the module loads. */
 const helpText = (): string => `
-Examples:
-  orrery sql my-chain --query halts
-  orrery sql my-chain/check --query report-card
-  orrery sql my-chain "SELECT member, max(final) FROM chain_heads GROUP BY ALL"
-
 Predefined queries:${Object.entries(namedQueries)
-  .map(([name, { description }]) => `\n  ${name.padEnd(20)}  ${description}`)
+  .map(([name, { description }]) => `\n  ${name}\n${wrapHelp(description, 6)}`)
   .join("")}
 
 Tables:${Object.entries(sqlTables())
-  .map(([name, { columns }]) => `\n  ${name}(${columns.map((column) => column.name).join(", ")})`)
+  .map(([name, { columns }]) => `\n  ${name}\n${wrapHelp(columns.map((column) => column.name).join(", "), 6)}`)
   .join("")}
 
-What each column means: docs/reference/results-reference.md`;
+What each column means: ${withPagePaths("docs/reference/results-reference.md")}`;
 
 /** `orrery sql <run...> "<query>"`: queries raw results with SQL. */
 export const command = new Command()

@@ -31,7 +31,7 @@ export function targetCommand(name?: string): Command {
     )
     .option(
       "-T, --target-option <key=value ...>",
-      "target-specific setting; see the target's README",
+      "setting of the cluster target; see docs/guides/clusters.md",
       createPairParser("Expected <key>=<value>."),
     )
     .option("--json", "print the result as JSON");

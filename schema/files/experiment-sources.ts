@@ -108,7 +108,7 @@ function baseDocumentOf(base: Source, extending: YamlDocument): YamlDocument {
 
 const isModule = (file: string): boolean => /\.[cm]?[jt]s$/.test(file);
 
-const example = "examples/kv.yaml";
+const example = "kv.yaml";
 
 async function readModule(file: string): Promise<Source> {
   await readTextFile(file, example);

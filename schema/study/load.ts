@@ -301,7 +301,7 @@ function validateControl(
 const findFix = 'For example: {maximize: workload.arrival.rate, from: "100/s", to: "20000/s"}.';
 
 async function readStudyFile(file: string): Promise<YamlDocument> {
-  const bytes = await readTextFile(file, "examples/study-kv.yaml");
+  const bytes = await readTextFile(file, "study-kv.yaml");
   const [document, second] = readDocuments(decodeText(bytes, file), file);
   if (document === undefined || second !== undefined) {
     const rule = document === undefined ? "the file is empty." : "there is a second document.";

@@ -87,3 +87,16 @@ test("every entry point has types for projects that do not read `exports`", () =
   expect(manifest.types).toBe(main.types);
   expect(manifest.typesVersions["*"]).toEqual(Object.fromEntries(expected));
 });
+
+test("the package has every page that its code or its examples name", async () => {
+  const isShipped = (file: string) => /\.(ts|ya?ml|go|py|rs)$/.test(file) && !/^(test|scripts|\.github)\//.test(file);
+  const named: string[] = [];
+  for (const file of tracked.filter(isShipped)) {
+    const text = await readFile(file, "utf8");
+    // The comments of the TypeScript source are for readers of the repository.
+    const messages = file.endsWith(".ts") ? text.replaceAll(/\/\*.*?\*\/|(?<!:)\/\/ .*?$/gms, "") : text;
+    named.push(...(messages.match(/(?<![\w./-])(docs\/[\w/-]+|[a-z][\w/-]*\/README)\.md/g) ?? []));
+  }
+  expect(named).toContain("docs/reference/results-reference.md");
+  expect(missing(named)).toEqual([]);
+});
