@@ -304,7 +304,7 @@ export const suites = {
     level: "all",
     include: e2e("installed-systems"),
     setup: ["cluster"],
-    covers: ["docs/guides/from", "package.json"],
+    covers: ["docs/guides/migrate.md", "package.json"],
   },
   /** Programs from Debian packages: the proof-of-work example and a JVM. */
   packages: {

@@ -1,5 +1,5 @@
 /**
- * The protocol between a driver and a connector program, which docs/reference/connectors.md specifies. Each message is one
+ * The protocol between a driver and a connector program, which docs/guides/connectors.md specifies. Each message is one
  * line of JSON. The driver writes to the program's standard input, and the program answers on its standard output.
  */
 import { z } from "zod";

@@ -1,4 +1,4 @@
-/** The format of a saved network, which docs/reference/saved-networks.md describes. Fields may only be added. */
+/** The format of a saved network, which docs/guides/saved-networks.md describes. Fields may only be added. */
 import { z } from "zod";
 import { sampleSchema } from "./sample.ts";
 

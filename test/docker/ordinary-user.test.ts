@@ -1,6 +1,6 @@
 /**
  * Rehearses the installation that most users have: Docker and the current npm, without root or compilers. The section
- * on platforms in docs/getting-started/installation.md lists the substitutes. Each test continues on the machine that
+ * on platforms in docs/getting-started/what-is-tested.md lists the substitutes. Each test continues on the machine that
  * the previous one has left.
  */
 import { cp, readFile, writeFile } from "node:fs/promises";

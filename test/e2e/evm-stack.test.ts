@@ -9,9 +9,10 @@ import { createTelemetryClient } from "../../engine/run/collect/telemetry.ts";
 import { namespaceUid } from "../../targets/kube-client.ts";
 import { browser } from "../support/browser.ts";
 import { betAs, openRacecourse } from "../support/chains/racecourse.ts";
-import { execute } from "../support/cli.ts";
 import { cluster } from "../support/cluster.ts";
+import { packOrrery, withoutNpmVariables } from "../support/packed-package.ts";
 import { codeBlocksOf } from "../support/page-blocks.ts";
+import { openShell, removeStack, type Shell } from "../support/shell.ts";
 
 const namespace = "orrery-evm-stack";
 const finalityDepth = 4;
@@ -26,20 +27,10 @@ describe.skipIf(!cluster.available || !browser.available)("the Pulumi tutorial",
   const blocks = codeBlocksOf("docs/getting-started/first-stack.md", "sh");
   let folder: string;
   let archive: string;
-  let env: NodeJS.ProcessEnv;
+  let inShell: Shell;
   let url: string;
   const updateSeconds = { start: 0, end: 0 };
 
-  /** Runs a script, whose variables the later scripts keep, as in one shell. */
-  async function inShell(script: string): Promise<string> {
-    const variables = join(folder, "variables");
-    const options = { cwd: join(folder, "project"), env };
-    const { code, stdout, stderr } = await execute("bash", ["-ec", `${script}\nenv -0 > ${variables}`], options);
-    expect(code, `${script}${(stdout + stderr).slice(-6_000)}`).toBe(0);
-    for (const entry of (await readFile(variables, "utf8")).split("\0").filter(Boolean))
-      env[entry.slice(0, entry.indexOf("="))] = entry.slice(entry.indexOf("=") + 1);
-    return stdout;
-  }
   const runNextBlock = () =>
     inShell((blocks.shift() ?? "false").replace("github:OWNER/orrery", archive).replace("init kind", "init local"));
 
@@ -53,16 +44,13 @@ describe.skipIf(!cluster.available || !browser.available)("the Pulumi tutorial",
   beforeAll(async () => {
     folder = await mkdtemp(join(tmpdir(), "orrery-tutorial-"));
     await mkdir(join(folder, "project"));
-    // The variables of a parent npm process would make npm use this checkout.
-    const inherited = Object.keys(process.env).filter((name) => /^npm_/i.test(name) || name === "INIT_CWD");
-    const cleared = Object.fromEntries(inherited.map((name) => [name, undefined]));
-    env = { ...cluster.environment(), ...cleared, PULUMI_SKIP_CONFIRMATIONS: "true" };
-    const { stdout } = await execute("npm", ["pack", "--json", "--pack-destination", folder], { env });
-    archive = join(folder, Object.values<{ filename: string }>(JSON.parse(stdout))[0]?.filename ?? "");
+    const env = withoutNpmVariables(cluster.environment());
+    inShell = openShell(join(folder, "project"), join(folder, "variables"), env);
+    archive = await packOrrery(folder, env);
   });
 
   afterAll(async () => {
-    if (env.PULUMI_BACKEND_URL !== undefined) await inShell("pulumi destroy --skip-preview --remove");
+    await inShell(removeStack);
     await rm(folder, { recursive: true, force: true });
   }, 600_000);
 

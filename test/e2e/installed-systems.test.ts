@@ -43,7 +43,7 @@ describe.skipIf(!cluster.available)("the installed package", () => {
   });
 
   test.each(migrationGuides)("the program of %s reaches a pass", async (guide) => {
-    const project = join(folder, guide.replace(".md", ""));
+    const project = join(folder, guide);
     await mkdir(project);
     await symlink(join(folder, "node_modules"), join(project, "node_modules"));
     await writeFile(join(project, "package.json"), "{}");

@@ -1,4 +1,4 @@
-"""The connector protocol of Orrery, which its docs/reference/connectors.md specifies."""
+"""The connector protocol of Orrery, which its docs/guides/connectors.md specifies."""
 
 import asyncio
 import json

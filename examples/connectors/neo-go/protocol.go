@@ -8,7 +8,7 @@ import (
 	"sync"
 )
 
-// Call is a message from the driver. Orrery's docs/reference/connectors.md specifies the protocol.
+// Call is a message from the driver. Orrery's docs/guides/connectors.md specifies the protocol.
 type Call struct {
 	Protocol, Worker, Workers int // in the first message only
 	ID, Cancel                int

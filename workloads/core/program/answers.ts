@@ -1,7 +1,7 @@
 /**
  * Decides whether an answer of a connector program is a result or a failure. A failure that passes for the result null reads as
  * an absent key or block, and would be blamed on the network. Typed records write every field, so the presence of a field proves
- * nothing. docs/reference/connectors.md states the rule.
+ * nothing. docs/guides/connectors.md states the rule.
  */
 import { stringifyExactJson } from "../../../schema/files/exact-numbers.ts";
 import { answerSchema, type WrittenAnswer } from "../../../schema/run/connector-protocol.ts";

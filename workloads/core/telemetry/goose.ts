@@ -17,7 +17,7 @@ class OperationCounters {
 
 /**
  * Exports the Goose load test metrics with the names and labels that Keramik's simulations use, so that Keramik's
- * dashboards and notebook keep working. Only the measure phase counts. See docs/guides/from/keramik.md for the mapping.
+ * dashboards and notebook keep working. Only the measure phase counts. See docs/guides/migrate.md for the mapping.
  */
 export class GooseMetrics implements LoadObserver {
   readonly #task: TelemetryTask;

@@ -1,4 +1,4 @@
-//! The connector protocol, which Orrery's docs/reference/connectors.md specifies.
+//! The connector protocol, which Orrery's docs/guides/connectors.md specifies.
 
 use std::collections::HashMap;
 use std::io;
