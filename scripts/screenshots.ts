@@ -1,6 +1,6 @@
 /**
- * Creates the screenshots in docs/ from two runs of this version. Run `npx orrery run examples/kv.yaml` twice, then
- * `node scripts/screenshots.ts`. The racecourse screenshot is created by its test: `ORRERY_SCREENSHOTS=docs npm run
+ * Creates the screenshots in docs/ from the runs of this version in `results/`. That of the README needs a run of its
+ * experiment `testnet`, and the others need two runs of `examples/kv.yaml`. The racecourse screenshot is created by its test: `ORRERY_SCREENSHOTS=docs npm run
  * test:all -- quorum-variants`.
  */
 
@@ -20,7 +20,9 @@ registerBuiltInPresets();
 const write = (line: string): void => void process.stderr.write(`${line}\n`);
 const [results = "results"] = process.argv.slice(2);
 const [before, last] = (await runFolders(resolve(results), "kv")).slice(-2).map((folder) => basename(folder));
-if (before === undefined || last === undefined) throw new Error(`${results} has no two runs of kv`);
+const testnet = (await runFolders(resolve(results), "testnet")).at(-1);
+if (last === undefined && testnet === undefined)
+  throw new Error(`${results} has neither two runs of kv nor one of testnet`);
 const tools = await resolveTools(OrreryHome.fromEnvironment(), ["chromium"], { progress: lineProgress(write) });
 const served = await serveUi({ results: resolve(results), warn: write });
 const browser = await chromium.launch({ executablePath: tools.path("chromium"), args: ["--no-sandbox"] });
@@ -38,12 +40,17 @@ try {
     write(`docs/images/${name}.png`);
   };
 
-  await page.goto(`${served.url}${served.links.compare}?run=kv/${before}&run=kv/${last}`);
-  await capture("ui", body, page.locator("#curves figure").nth(1));
-  await page.goto(served.url + served.links.report("kv", last));
-  await capture("report", body, page.locator("#time figure").nth(1));
-  await page.emulateMedia({ colorScheme: "dark" });
-  await capture("report-members", page.locator("#members"), page.locator("#members figure").last());
+  if (testnet !== undefined) {
+    await page.goto(served.url + served.links.report("testnet", basename(testnet)));
+    await capture("report", body, page.locator("figure").first());
+  }
+  if (last !== undefined) {
+    await page.goto(`${served.url}${served.links.compare}?run=kv/${before}&run=kv/${last}`);
+    await capture("ui", body, page.locator("#curves figure").nth(1));
+    await page.goto(served.url + served.links.report("kv", last));
+    await page.emulateMedia({ colorScheme: "dark" });
+    await capture("report-members", page.locator("#members"), page.locator("#members figure").last());
+  }
 } finally {
   await browser.close();
   await served.close();

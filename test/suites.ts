@@ -450,6 +450,13 @@ export const suites = {
       "{stacks/component/ingress-urls,targets/ingress-url,workloads/conductor/metrics}.ts",
     ],
   },
+  /** The commands of the README, from the clone to the report card. */
+  readme: {
+    level: "all",
+    include: e2e("readme"),
+    setup: ["cluster"],
+    covers: ["README.md", "examples/pulumi"],
+  },
   /** The `cosmos` preset on four releases of wasmd, which take half an hour to build. */
   cosmos: {
     level: "all",

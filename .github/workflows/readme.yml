@@ -43,7 +43,20 @@ jobs:
       - if: matrix.part == 'readme'
         run: npm test
       - if: matrix.part == 'readme'
-        run: npx orrery check examples/cometbft.yaml
+        env:
+          PULUMI_SKIP_CONFIRMATIONS: "true"
+        run: |
+          mkdir ../testnet && cd ../testnet
+          npm init -y && echo allow-git=root >> .npmrc && npm install "github:$GITHUB_REPOSITORY"
+          sed -n '/^schema: orrery/,/^$/p' "$GITHUB_WORKSPACE/README.md" | head -n -2 > testnet.yaml
+          npx orrery new testnet.yaml --pulumi
+          eval "$(npx orrery env)"
+          pulumi stack init kind
+          pulumi preview
+          pulumi up
+          npx orrery report testnet
+          pulumi destroy
+          npx orrery check testnet.yaml --only restart-all,split
       - name: Build every image, and run the built-in systems
         if: matrix.part == 'images'
         run: |
