@@ -27,7 +27,8 @@ describe.skipIf(!cluster.available)("the README", { timeout: hourMs }, () => {
       const substituted = command
         .replace("https://github.com/OWNER/orrery", `${process.cwd()} orrery`)
         .replace("github:OWNER/orrery", `git+file://${folder}/orrery`)
-        .replace("init kind", "init local");
+        .replace("init kind", "init local")
+        .replace("npm test", `ORRERY_CACHE=${folder}/cache npm test`); // It would wait for the lock that this test holds.
       outputs.push(await inShell(substituted));
       console.log(`${Math.round((performance.now() - startMs) / 1000)} s: ${command}`);
     }
@@ -36,7 +37,9 @@ describe.skipIf(!cluster.available)("the README", { timeout: hourMs }, () => {
 
   beforeAll(async () => {
     folder = await mkdtemp(join(tmpdir(), "orrery-readme-"));
-    inShell = openShell(folder, join(folder, "variables"), withoutNpmVariables(cluster.environment()));
+    const ofRunner = Object.keys(process.env).filter((name) => name.startsWith("ORRERY_TEST_"));
+    const env = { ...cluster.environment(), ...Object.fromEntries(ofRunner.map((name) => [name, undefined])) };
+    inShell = openShell(folder, join(folder, "variables"), withoutNpmVariables(env));
   });
 
   afterAll(async () => {
