@@ -3,7 +3,7 @@
  * fault search on the faulty variant. It exits with 1 unless every bug is reproduced. Studies in the results folder are
  * reused, so remove that folder to start from scratch.
  *
- * Usage: npm run known-bugs -- [--runs 5] [--search 15m | --search none] [--results results/known-bugs] [example...]
+ * Usage: npm run known-bugs -- [--runs 5] [--parallel 1] [--search 15m | --search none] [--results results/known-bugs] [example...]
  */
 
 import { spawnSync } from "node:child_process";
@@ -28,6 +28,7 @@ const { values, positionals: names } = parseArgs({
   allowPositionals: true,
   options: {
     runs: { type: "string", default: "5" },
+    parallel: { type: "string", default: "1" },
     search: { type: "string", default: "15m" },
     results: { type: "string", default: "results/known-bugs" },
   },
@@ -71,7 +72,8 @@ async function runStudy(
 
 async function runVariant(bug: KnownBug, kind: string, ...flags: string[]): Promise<Outcome[]> {
   const isComplete = (record?: StudyRecord) => validRuns(record?.runs ?? []).length >= runs;
-  return (await runStudy(bug, kind, { fields: { repeat: runs }, flags }, isComplete))?.runs ?? [];
+  const study = { fields: { repeat: runs }, flags: [...flags, "--parallel", values.parallel] };
+  return (await runStudy(bug, kind, study, isComplete))?.runs ?? [];
 }
 
 /**

@@ -31,12 +31,11 @@ type Functions map[string]func(context.Context, Call) Answer
 func Serve(start func(Call) Functions) {
 	var functions Functions
 	var running sync.Map
-	output := log.New(os.Stdout, "", 0) // A Logger writes concurrent lines one after another.
 	input := json.NewDecoder(os.Stdin)
 	for call := (Call{}); input.Decode(&call) == nil; call = (Call{}) {
 		if call.Protocol != 0 {
 			functions = start(call)
-			output.Print(`{"protocol":1}`)
+			os.Stdout.WriteString(`{"protocol":1}` + "\n")
 		} else if cancel, ok := running.Load(call.Cancel); ok {
 			cancel.(context.CancelFunc)()
 		} else if call.ID != 0 {
@@ -50,7 +49,9 @@ func Serve(start func(Call) Functions) {
 					answer = function(ctx, call)
 				}
 				answer["id"] = call.ID
-				output.Printf("%s", must(json.Marshal(answer)))
+				if err := json.NewEncoder(os.Stdout).Encode(answer); err != nil { // A file serializes concurrent writes.
+					log.Fatal(err)
+				}
 			}()
 		}
 	}
