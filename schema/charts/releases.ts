@@ -74,7 +74,8 @@ const releaseSchema = releaseFields
   )
   .refine((release) => isRemoteChart(release) === (release.version !== undefined), {
     error: "a chart in a repository or a registry needs `version`, and a local chart has none",
-  });
+  })
+  .meta({ examples: [{ name: "net", helm: "./charts/node" }] });
 
 export const releasesSchema = z
   .array(releaseSchema)

@@ -85,8 +85,8 @@ const describesNode = ({ response, path }: Case): boolean =>
   response === "status" && !path.endsWith("latest_block_height");
 /** These make the run invalid. They cannot be distinguished from pruned state, or from a wrong `chain` section. */
 function isInconclusive({ response, path, kind }: Case): boolean {
-  const headsAndState = ["eth_blockNumber", "status", "eth_getBalance", "eth_getTransactionCount", "eth_call"];
-  return kind === "null" ? headsAndState.includes(response) : kind === "frozen" && path === ".block_id.hash";
+  const state = ["eth_getBalance", "eth_getTransactionCount", "eth_call"];
+  return kind === "null" ? state.includes(response) : kind === "frozen" && path === ".block_id.hash";
 }
 
 describe.each(["evm", "cometbft"] as const)("recorded answers for the %s preset", (preset) => {

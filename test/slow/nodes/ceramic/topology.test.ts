@@ -13,7 +13,7 @@ const network = {
 /** Returns the number of peers that are reachable from the first peer, ignoring the direction of edges. */
 function countReachable(peers: number, list: readonly Edge[]): number {
   const visited = new Set(peers === 0 ? [] : [0]);
-  for (let before = -1; before !== visited.size; ) {
+  for (let before = -1; before !== visited.size;) {
     before = visited.size;
     for (const { from, to } of list) if (visited.has(from) || visited.has(to)) visited.add(from).add(to);
   }

@@ -27,7 +27,7 @@ function applyFixesUntilValid(
   choose: (steps: readonly ExperimentInput[]) => ExperimentInput | undefined,
 ): void {
   const history: string[] = [];
-  for (let current = experiment; ; ) {
+  for (let current = experiment; ;) {
     const { fatal, problems } = validate(current);
     if (!fatal) return;
     const step = choose(problems.flatMap((problem) => applySuggestedFixes(problem, current)));

@@ -53,9 +53,9 @@ test.each(systemNames())(
           if (/expected .*received|invalid|too (small|big)|undefined|\[object/i.test(rule + fix)) unhelpful.add(report);
           const isStillWrong = (after: ExperimentInput) =>
             problemsIn(after).some((other) => other.path === problem.path);
-          // The examples of these fields suit other metrics than the one in this experiment.
-          const isForOtherMetrics = /^objectives\[0\]\.(max|during)$/.test(problem.path);
-          if (fix === "" || (!isForOtherMetrics && applySuggestedFixes(problem, mistaken).some(isStillWrong)))
+          // These fixes suit other experiments: those with another metric, or with `deploy` in place of an image.
+          const isForOthers = /^(objectives\[0\]\.(max|during)|network\.image)$/.test(problem.path);
+          if (fix === "" || (!isForOthers && applySuggestedFixes(problem, mistaken).some(isStillWrong)))
             unhelpful.add(report);
         }
       }
