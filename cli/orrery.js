@@ -22,15 +22,15 @@ if (/\borrery(\.js)?['"]?(\s|$)/.test(script) && !/(?<![&>])&(?![&>])|\bsetsid\b
 }
 
 const file = fileURLToPath(import.meta.url);
-const [major = 0, minor = 0] = process.versions.node.split(".").map(Number);
-if (major > 22 || (major === 22 && minor >= 19)) {
-  module.enableCompileCache?.();
+const [major = 0] = process.versions.node.split(".").map(Number);
+if (major >= 26) {
+  module.enableCompileCache();
   // Node runs the checkout's TypeScript as it is, but none below node_modules: an installed package is compiled.
   await import(file.includes("node_modules") ? "../dist/cli/main.js" : "./main.ts");
 } else {
   const program = nodeOfPackage();
   if (program === undefined) {
-    console.error(`orrery needs Node.js 22.19 or later; this is ${process.versions.node}.`);
+    console.error(`orrery needs Node.js 26 or later; this is ${process.versions.node}.`);
     console.error("  Install a current one from https://nodejs.org, then run the command again.");
     process.exit(3);
   }

@@ -106,10 +106,10 @@ async function build(image: BuiltImage, archive: string, work: ImageBuildContext
 }
 
 /** Returns a build context as a tar archive whose files belong to root, as they would if Docker read the folder. */
-async function* packContext(folder: string): AsyncIterable<Buffer> {
+async function* packContext(folder: string): AsyncIterable<Uint8Array> {
   const { create } = await import("tar");
   const entries = (await readdir(folder)).sort();
-  yield* create({ cwd: folder, onWriteEntry: ({ stat }) => stat && Object.assign(stat, { uid: 0, gid: 0 }) }, entries);
+  yield* create({ cwd: folder, onWriteEntry: (entry) => Object.assign(entry, { uid: 0, gid: 0 }) }, entries);
 }
 
 function dockerBuildError(name: string, output: string): EnvironmentError {

@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import { cp, mkdir, readdir, readFile, rename, rm } from "node:fs/promises";
-import { join } from "node:path";
+import { createRequire } from "node:module";
+import { dirname, join } from "node:path";
 import { EnvironmentError } from "../schema/errors.ts";
 import { hostArchitecture, nodeArchitecture } from "../toolchain/architecture.ts";
 import { run } from "../toolchain/exec.ts";
@@ -65,6 +66,10 @@ export function isExcludedFromImage(path: string, rebuilt: readonly string[] = [
   return unneededFilePattern.test(path) || otherPlatformPattern.test(path);
 }
 
+/** Returns the folder of the npm package that contains the Node.js binary for the host's architecture. */
+export const nodePackage = (): string =>
+  dirname(createRequire(join(sourceRoot, "package.json")).resolve(`node-linux-${process.arch}/package.json`));
+
 /** Installs the project into the cache if needed, and returns its folder. */
 export async function installNpmProject(
   part: NpmProject,
@@ -107,9 +112,16 @@ async function install(part: NpmProject, cwd: string, cpu: string, signal: Abort
     const what = `The native part of ${name} (${part.project}) can be neither downloaded nor compiled`;
     const fix =
       "Install a C++ compiler, make and Python 3 (Debian: build-essential, python3), or use published images.";
-    // npm 12 skips install scripts unless they are allowed. A rebuild runs only those of the named package.
-    const env = { ...process.env, npm_config_dangerously_allow_all_scripts: "true" };
-    await runNpm(["rebuild", name, "--foreground-scripts"], { cwd, env, signal, what, fix });
+    // npm's own node-gyp is used, because older copies among the packages fail with current versions of Python.
+    await rm(join(cwd, "node_modules/.bin/node-gyp"), { force: true });
+    const env = {
+      ...process.env,
+      // npm 12 skips install scripts unless they are allowed. A rebuild runs only those of the named package.
+      npm_config_dangerously_allow_all_scripts: "true",
+      npm_config_nodedir: nodePackage(),
+      LDFLAGS: "-static-libstdc++", // This machine's compiler may be newer than the C++ library in the image.
+    };
+    await runNpm(["rebuild", name, "--foreground-scripts", "--no-bin-links"], { cwd, env, signal, what, fix });
   }
 }
 

@@ -1,7 +1,6 @@
 import { createHash } from "node:crypto";
 import { createReadStream, existsSync, readFileSync, statSync } from "node:fs";
 import { cp, mkdir, readdir, readlink, realpath, symlink } from "node:fs/promises";
-import { createRequire } from "node:module";
 import { basename, dirname, join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { isGoFolder } from "../schema/images/assembled-image.ts";
@@ -17,7 +16,7 @@ import { dockerCondaOverrides, placeConda } from "./conda.ts";
 import { copyModule, moduleFingerprint } from "./connector-module.ts";
 import { packagesImportedBy } from "./npm-packages.ts";
 import { buildNpmPrograms, defaultNodeVersion, downloadNpmPrograms, npmBuildScript } from "./npm-programs.ts";
-import { copyNpmProject, projectFingerprint } from "./npm-project.ts";
+import { copyNpmProject, nodePackage, projectFingerprint } from "./npm-project.ts";
 import type { ImagePart } from "./table.ts";
 
 /** The build context for image parts that may be toolchain programs. */
@@ -195,10 +194,6 @@ async function copyPart(part: Extract<ImagePart, { kind: "files" | "local" | "np
     await cp(folder, join(to, place), { recursive: true, filter: (path) => isPackageFile(folder, path) });
   }
 }
-
-/** Returns the folder of the npm package that contains the Node.js binary for the host's architecture. */
-export const nodePackage = (): string =>
-  dirname(createRequire(join(sourceRoot, "package.json")).resolve(`node-linux-${process.arch}/package.json`));
 
 /**
  * Returns true if a file of an npm package is needed at run time. Nested packages are skipped because they are copied

@@ -15,7 +15,7 @@ import type { ImageBuildContext } from "./archive.ts";
 import type { BuiltImage } from "./archives.ts";
 import { resolveModule } from "./connector-module.ts";
 import { packagesImportedBy } from "./npm-packages.ts";
-import { nodePackage } from "./parts.ts";
+import { nodePackage } from "./npm-project.ts";
 import { type ImageName, type ImagePart, recipeOf } from "./table.ts";
 
 /** A versioned component of an image, such as a package or a binary. */

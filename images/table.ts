@@ -126,7 +126,7 @@ export const images = {
     buildFile: "base.Containerfile",
     internal: true,
     parts: [
-      { kind: "distribution", packages: ["libc6", "libgcc-s1", "libstdc++6"], to: "libraries" },
+      { kind: "distribution", packages: ["libatomic1", "libc6", "libgcc-s1", "libstdc++6"], to: "libraries" },
       { kind: "files", from: "images/base", to: "base" },
     ],
   },

@@ -8,7 +8,7 @@ const isPacked = process.env.npm_package_resolved !== undefined;
 const isLinked = process.env.npm_package_dev !== undefined; // as npx does with a checkout
 if (isPacked && !isLinked) {
   rmSync("dist", { recursive: true, force: true });
-  const compiler = ["node_modules/typescript/bin/tsc", "--project", "tsconfig.package.json"];
+  const compiler = ["node_modules/@typescript/native/bin/tsc", "--project", "tsconfig.package.json"];
   process.exitCode = spawnSync(process.execPath, compiler, { stdio: "inherit" }).status ?? 1;
   if (process.exitCode === 0) vendorSdks("dist");
 }

@@ -26,7 +26,7 @@ const throttledLimitMs = 60_000;
  */
 async function retryRejected<Result>(request: () => Result, reconnect: () => void): Promise<Result> {
   const endMs = performance.now() + throttledLimitMs;
-  for (let hasRenewed = false; ; ) {
+  for (let hasRenewed = false; ;) {
     try {
       return await request();
     } catch (error) {

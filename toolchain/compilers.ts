@@ -5,9 +5,9 @@
 
 /** The images that Docker uses for compiler stages, by the name of their build argument. */
 export const compilerImages = {
-  GO: "docker.io/library/golang:1.26.9-bookworm@sha256:d9c68c2c51161e12fd77e4c6320687c9cd86e1af1e3ad6e6cd63ff970641453c",
-  NODE: "docker.io/library/node:24.21.0-bookworm-slim@sha256:d6aa754f16b3197301076f047b5def2f02ea1dbbc2ca920407d46d7ec7f87b20",
-  RUST: "docker.io/library/rust:1.95-bookworm@sha256:6258907abe69656e41cd992e0b705cdcfabcbbe3db374f92ed2d47121282d4a1",
+  GO: "docker.io/library/golang:1.27.4-bookworm@sha256:4fa7c968ba93f1635670522dbb01a2c78150443e1385746924566079f36570ea",
+  NODE: "docker.io/library/node:26.11.1-bookworm-slim@sha256:86f07bc9c5dce4578cf37e5a418b7bfc7f817cda25cde66e2b66e95ed86c4567",
+  RUST: "docker.io/library/rust:1.100-bookworm@sha256:ade39a710ef85f3506cffcfec3e8a24ba090badef1dff2fb798f71d878833fea",
 } as const;
 
 const versionOf = (image: string): string => image.replace(/^[^:]+:([\d.]+).*$/, "$1");
@@ -19,7 +19,5 @@ export const compilerVersions = {
   rust: versionOf(compilerImages.RUST),
 } as const;
 
-/**
- * The oldest supported Go version. From this version on, the go command downloads the toolchain that a module requires.
- */
-export const oldestGo = "1.21";
+/** The oldest Go version that a build without Docker accepts. */
+export const oldestGo = "1.27";

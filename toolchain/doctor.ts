@@ -40,7 +40,7 @@ export interface DoctorOptions {
 }
 
 const localTools = [...clusterTools, ...imageTools];
-const minimumNode = "22.19.0";
+const minimumNode = "26.0.0";
 const installGoFix = "Install Go (https://go.dev/dl).";
 const existingContextFix = "Use a cluster you can reach: npx orrery run <experiment> --context <kubeconfig context>";
 

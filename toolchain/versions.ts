@@ -9,7 +9,7 @@ import type { GoBuild, ReleaseFile, ToolSpec } from "./tool-spec.ts";
  * checks that they match.
  */
 
-const pulumiVersion = "3.246.0";
+const pulumiVersion = "3.280.0";
 /**
  * When changing this version, also update the conda-forge packages below and both Go modules that use the Kubernetes
  * client. A test lists them.
@@ -156,7 +156,7 @@ export const tools = {
           "github.com/pulumi/pulumi/pkg/v3",
           "gocloud.dev",
           "github.com/aws/aws-sdk-go-v2/service/s3",
-          "github.com/alecthomas/chroma",
+          "github.com/alecthomas/chroma/v2",
         ],
         cpuSeconds: 65,
       },
@@ -202,6 +202,14 @@ export const tools = {
         output: "pulumi-resource-kubernetes",
         ldflags: [`-X ${kubernetesPluginModule}/pkg/version.Version=${kubernetesPluginVersion}`],
         standIns: [kubernetesPluginModule, kubernetesClient, "k8s.io/apiextensions-apiserver"],
+        // The type of this field has changed in Pulumi's SDK since that release.
+        edits: [
+          {
+            file: `${kubernetesPluginModule}/pkg/gen/schema.go`,
+            from: "Provider: pschema.ResourceSpec{",
+            to: "Provider: &pschema.ResourceSpec{",
+          },
+        ],
         sources: ["toolchain/pulumi-kubernetes"],
         cpuSeconds: 42,
         cpuSecondsAlone: 100,

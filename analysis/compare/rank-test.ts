@@ -94,7 +94,7 @@ function midRanks(values: readonly number[]): { ranks: number[]; ties: number[] 
   const order = values.map((_, index) => index).sort((a, b) => compareNumbers(values[a] ?? 0, values[b] ?? 0));
   const ranks = new Array<number>(values.length).fill(0);
   const ties: number[] = [];
-  for (let from = 0; from < order.length; ) {
+  for (let from = 0; from < order.length;) {
     let to = from + 1;
     while (to < order.length && values[order[to] ?? 0] === values[order[from] ?? 0]) {
       to += 1;

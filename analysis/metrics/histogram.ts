@@ -36,7 +36,7 @@ export function addEncodedHistogram(histogram: Histogram, encoded: string): void
   const highest = Number(inner.readBigInt64BE(24));
   const counts = inner.subarray(headerBytes, headerBytes + inner.readInt32BE(4));
   let index = 0;
-  for (let at = 0; at < counts.length; ) {
+  for (let at = 0; at < counts.length;) {
     let code = 0;
     let factor = 1;
     let byte = 0x80;

@@ -43,7 +43,7 @@ interface Page {
   readonly numbers: Float64Array;
   readonly indices: DecodedArray | undefined;
   /** The definition levels, with 0 for each null row. Undefined if the column is not nullable. */
-  readonly present: readonly number[] | undefined;
+  readonly present: ArrayLike<number> | undefined;
 }
 
 function* pagesOf(
@@ -58,7 +58,7 @@ function* pagesOf(
   while (reader.offset < reader.view.byteLength - 1) {
     const header = parquetHeader(reader);
     if (header.type === "DICTIONARY_PAGE") {
-      dictionary = numbersOf(readPage(reader, header, decoder, undefined, undefined, 0).data ?? [], stringIndexes);
+      dictionary = numbersOf(readPage(reader, header, decoder, undefined, 0).data ?? [], stringIndexes);
       continue;
     }
     const bytes = new Uint8Array(file, first + reader.offset, header.compressed_page_size);

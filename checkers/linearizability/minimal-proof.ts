@@ -17,7 +17,7 @@ export function shortestProof(
   const prefix = shortestPrefix(accesses, proves);
   let reads = prefix.filter(({ kind }) => kind === "read");
   let writes = prefix.filter(({ kind }) => kind === "write");
-  for (let length = Number.POSITIVE_INFINITY; reads.length + writes.length < length && budget.steps > 0; ) {
+  for (let length = Number.POSITIVE_INFINITY; reads.length + writes.length < length && budget.steps > 0;) {
     length = reads.length + writes.length;
     reads = minimize(reads, (rest) => proves([...rest, ...writes]));
     writes = minimize(writes, (rest) => proves([...reads, ...rest]));

@@ -175,8 +175,9 @@ export function isLinearizable(
  */
 function skipSequential(
   needed: readonly KeyAccess[],
-  { value, next }: SearchState,
+  state: SearchState,
 ): Pick<SearchState, "value" | "next"> | undefined {
+  let { value, next } = state;
   for (let one = needed[next]; one !== undefined; one = needed[next]) {
     const following = needed[next + 1];
     if (following !== undefined && following.startUs <= one.endUs) break;

@@ -18,7 +18,9 @@ export async function redactTable(content: Buffer, redactor: Redactor): Promise<
 
 async function rewrite(file: ArrayBuffer, metadata: FileMetaData, redactor: Redactor): Promise<Buffer> {
   const writer = new ByteWriter();
-  const parquet = new ParquetWriter({ writer, schema: metadata.schema, createdBy: "orrery" });
+  // The writer declares the types of an older hyparquet, which lack a logical type that Orrery's tables do not use.
+  const schema = metadata.schema as ConstructorParameters<typeof ParquetWriter>[0]["schema"];
+  const parquet = new ParquetWriter({ writer, schema, createdBy: "orrery" });
   let rowStart = 0;
   for (const group of metadata.row_groups) {
     const rowEnd = rowStart + Number(group.num_rows);

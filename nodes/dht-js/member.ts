@@ -92,7 +92,7 @@ export class Member implements DhtOperations {
     try {
       if (this.tableSize === 0) throw new Error("the routing table has no peers");
       let stored = await this.#publish(content, route, signal);
-      for (let before = 0; stored > before && stored < Math.min(this.#settings.bucketSize, this.tableSize); ) {
+      for (let before = 0; stored > before && stored < Math.min(this.#settings.bucketSize, this.tableSize);) {
         before = stored;
         stored = Math.max(stored, await this.#publish(content, route, signal));
       }
@@ -176,7 +176,7 @@ export class Member implements DhtOperations {
     const id = await memberId(this.#settings.groupKey, podName);
     const kind = isIPv4(host) ? "ip4" : isIPv6(host) ? "ip6" : "dns";
     const address = multiaddr(`/${kind}/${host}/tcp/${port}/p2p/${id}`);
-    for (let retryMs = firstRetryMs, failed = false; !signal.aborted; ) {
+    for (let retryMs = firstRetryMs, failed = false; !signal.aborted;) {
       let waitMs = maxRetryMs;
       if (this.#node.getConnections(id).length === 0) {
         try {

@@ -50,7 +50,7 @@ export class Registration {
   async run(isServing: () => boolean, signal: AbortSignal): Promise<void> {
     const pause = (ms: number) => sleep(ms, undefined, { signal }).catch(() => undefined);
     while (!isServing() && !signal.aborted) await pause(firstRetryMs);
-    for (let retryMs = firstRetryMs; !signal.aborted; ) {
+    for (let retryMs = firstRetryMs; !signal.aborted;) {
       const problem = await this.#heartbeat().then(() => undefined, messageOf);
       if (problem !== undefined && this.#problem === undefined) {
         log("warn", "the database does not take heartbeats; trying again until it does", { error: problem });

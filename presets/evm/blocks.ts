@@ -54,7 +54,7 @@ export class BlockCursor {
     const isNew = (number: number, hash: string) => number > this.#base && this.#delivered.get(number) !== hash;
     if (!isNew(head.number, head.hash)) return [];
     const blocks = [head];
-    for (let block = head; isNew(block.number - 1, block.parentHash); ) {
+    for (let block = head; isNew(block.number - 1, block.parentHash);) {
       block = await blockByHash(block.parentHash);
       blocks.unshift(block);
     }

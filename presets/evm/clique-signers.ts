@@ -44,7 +44,7 @@ export class CliqueSigners {
   async add(block: CliqueStep, read: (height: number) => Promise<CliqueStep | undefined>): Promise<void> {
     const path = [block];
     let reads = 0;
-    for (let step = block; step.height > 0 && !this.#snapshots.has(step.parent); ) {
+    for (let step = block; step.height > 0 && !this.#snapshots.has(step.parent);) {
       this.#steps.set(step.hash, step);
       if (step !== block && step.checkpoint !== undefined) break;
       if (!this.#steps.has(step.parent) && ++reads > maxReadsPerBlock) return;

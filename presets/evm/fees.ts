@@ -50,7 +50,7 @@ export async function watchFees(nodes: readonly NodeRpc[], signal: AbortSignal):
     if (fees.height >= chain.height) Object.assign(chain, fees, atLeast(fees, minimum));
   });
   const findAcceptedFees = async (send: () => Promise<Outcome>): Promise<Outcome> => {
-    for (let underpriced: Outcome | undefined; ; ) {
+    for (let underpriced: Outcome | undefined; ;) {
       const offered = chain.tip ?? chain.gasPrice;
       const outcome = await send();
       // The suggestion follows recent blocks, so it can exceed the minimum now and fall below it later.

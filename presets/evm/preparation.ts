@@ -81,7 +81,7 @@ export class Preparation {
     const limit = await this.#estimator.limitFor(funder, newAccountTransfer());
     const step = `funding ${poor.length} accounts`;
     let open = poor.map((address) => transferContent(address, share));
-    for (let window = fundedAtOnce; open.length > 0; ) {
+    for (let window = fundedAtOnce; open.length > 0;) {
       const transfers = open.slice(0, window);
       const offered = this.#chain.tip ?? this.#chain.gasPrice;
       // A full pool also calls a transaction too cheap, so only the first of a window may raise the fees.

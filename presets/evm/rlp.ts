@@ -42,7 +42,7 @@ const maxDepth = 8;
 
 function decodeItems(bytes: Uint8Array, depth: number): RlpItem[] | undefined {
   const items: RlpItem[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const first = bytes[at] ?? 0;
     const isList = first >= 0xc0;
     const short = first - (isList ? 0xc0 : 0x80);

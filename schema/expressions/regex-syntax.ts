@@ -34,7 +34,7 @@ const posixName = /^\[:\^?(alnum|alpha|ascii|blank|cntrl|digit|graph|lower|print
 
 export function tokenize(pattern: string): Token[] {
   const tokens: Token[] = [];
-  for (let position = 0, inClass = false; position < pattern.length; ) {
+  for (let position = 0, inClass = false; position < pattern.length;) {
     const scanner: RegExp = inClass ? insideClass : outsideClass;
     scanner.lastIndex = position;
     const found: string = scanner.exec(pattern)?.[0] ?? "";

@@ -58,9 +58,7 @@ export const targetSchema = (roles: readonly [string, ...string[]], validators?:
 
 /** A target in the run specification. */
 export type PlannedTarget =
-  | { readonly ordinals: readonly number[] }
-  | { readonly role: string; readonly count: number }
-  | TopologySelector;
+  { readonly ordinals: readonly number[] } | { readonly role: string; readonly count: number } | TopologySelector;
 /** A target in the experiment file. */
 export type WrittenTarget = PlannedTarget | { readonly share: number };
 

@@ -50,7 +50,7 @@ export function* packFolder(root: string): Generator<Buffer> {
 function* contentOf(path: string, size: number): Generator<Buffer> {
   const descriptor = openSync(path, "r");
   try {
-    for (let left = size; left > 0; ) {
+    for (let left = size; left > 0;) {
       const chunk = Buffer.allocUnsafe(Math.min(left, chunkBytes));
       const bytes = readSync(descriptor, chunk);
       if (bytes === 0) throw new Error(`${path} became shorter while it was read`);

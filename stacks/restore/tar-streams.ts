@@ -1,6 +1,6 @@
 /** Building blocks for streams of tar data. */
-import { Header, type HeaderData, Parser, Pax } from "tar";
-import type { VolumeEntries, VolumeEntry } from "./volume-entries.ts";
+import { Header, type HeaderData, type ParseEvent, Parser, Pax } from "tar";
+import type { VolumeEntries } from "./volume-entries.ts";
 
 export type Chunks = AsyncIterable<Buffer>;
 
@@ -44,34 +44,44 @@ export async function* inLargeChunks(chunks: Chunks | Iterable<Buffer>): Chunks 
  * @throws Error if the data is not a complete tar archive
  */
 export async function* scanArchive(chunks: Chunks, entries: VolumeEntries, onEnd?: () => void): Chunks {
+  const parser = new Parser({ strict: true, filter: () => false });
+  let hasParsedAll = false;
   let hasEnded = false;
-  let damage: string | undefined;
-  const parser = new Parser({
-    zstd: false,
-    filter: () => false,
-    onwarn: (_, message) => {
-      damage ??= message;
-    },
-  });
-  // The tar of macOS marks a sparse file only with pax attributes, which neither this parser nor BusyBox applies.
-  let attributes = "";
-  parser.on("meta", (text: string) => {
-    attributes += `${text}\n`;
-  });
-  parser.on("ignoredEntry", (entry: VolumeEntry) => {
-    const isSparse = /^\d+ GNU\.sparse\./m.test(attributes);
-    const path = /^\d+ GNU\.sparse\.name=(.+)/m.exec(attributes)?.[1] ?? entry.path;
-    entries.add(isSparse ? { path, type: "SparseFile", size: entry.size } : entry);
-    attributes = "";
-  });
-  parser.on("eof", () => {
-    hasEnded = true;
-    onEnd?.();
-  });
+  let position = 0;
   for await (const chunk of chunks) {
-    if (!hasEnded) parser.write(chunk); // The parser would keep all data after the end in memory.
-    if (damage !== undefined) throw new Error(`it is not a valid tar archive (${damage})`);
+    hasParsedAll ||= addEntries(parser, chunk, entries);
+    if (hasParsedAll && !hasEnded) {
+      // The parser stops after one empty block, but the tar in a pod would extract any entry that follows it.
+      const end = parser.offset + blockBytes - position;
+      if (chunk.subarray(Math.max(0, end - blockBytes), end).some((byte) => byte !== 0))
+        throw new Error("it is not a valid tar archive (an entry follows a single empty block)");
+      hasEnded = end <= chunk.length;
+      if (hasEnded) onEnd?.();
+    }
+    position += chunk.length;
     yield chunk;
   }
   if (!hasEnded) throw new Error("the archive is truncated");
+}
+
+/** Parses a chunk, and returns true if it completes the first empty block of the archive. */
+function addEntries(parser: Parser, chunk: Buffer, entries: VolumeEntries): boolean {
+  parser.push(chunk);
+  const next = (): ParseEvent | undefined => {
+    try {
+      return parser.next();
+    } catch (error) {
+      // The parser takes an archive without entries, which has only zeros, for an unknown format.
+      if (parser.offset === blockBytes && chunk.every((byte) => byte === 0)) return { type: "end" };
+      throw new Error("it is not a valid tar archive", { cause: error });
+    }
+  };
+  for (let event = next(); event !== undefined; event = next()) {
+    if (event.type === "end") return true;
+    if (event.type !== "entry") continue;
+    // The pax format stores a sparse file in a made-up folder, which a message should not name.
+    if (event.entry.type === "SparseFile") event.entry.path = event.entry.path.replace(/GNUSparseFile\.\d+\//, "");
+    entries.add(event.entry);
+  }
+  return false;
 }

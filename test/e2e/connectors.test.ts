@@ -46,7 +46,7 @@ network:
   setup: {command: [sh, -c, "echo for-clients > /setup/shared/client.txt; echo private > /setup/0/validator.txt"]}
   ports: {http: 8080}
   connector:
-    image: {npm: [node@24.21.0], files: {/connector.mjs: ./connector.mjs}}
+    image: {npm: [node@26.11.1], files: {/connector.mjs: ./connector.mjs}}
     command: [sh, -c, "find /setup /run/orrery /var/run/secrets -type f >&2; exec node /connector.mjs $DEFECT"]
     env: {DEFECT: none, PAYER_KEY: {secret: default/connector-payer, key: key}}
     memory: 128Mi

@@ -53,7 +53,7 @@ describe.skipIf(!cluster.available)("Orrery installed in a user's project", () =
     for (const project of ["node", "empty", "git", "program", "system"]) await mkdir(join(folder, project));
     env = withoutNpmVariables(cluster.environment());
     const node = `node-linux-${process.arch}`;
-    await install("node", `${node}@22`);
+    await install("node", `${node}@26.0.0`);
     env.PATH = [join(folder, "node/node_modules", node, "bin"), process.env.PATH].join(delimiter);
     archive = await packOrrery(folder, env);
   });

@@ -81,7 +81,7 @@ describe.skipIf(!cluster.available)("Orrery installed in an existing Pulumi proj
         'export { Network } from "orrery/components"; export { run } from "orrery";',
       );
       const options = ["--module", "commonjs", "--moduleResolution", "node", "--ignoreDeprecations", "6.0"];
-      const compiler = resolve("node_modules/typescript/bin/tsc");
+      const compiler = resolve("node_modules/@typescript/native/bin/tsc");
       await mustSucceed("node", compiler, "--noEmit", "--strict", "--skipLibCheck", ...options, "legacy.ts");
     });
 

@@ -58,7 +58,7 @@ export async function replaySession(
     const expected = normalizedSet(outputLines);
     const isComplete = () => [...expected].every((line) => actual().has(line));
     program.input.write(`${command}\n`);
-    for (const endMs = Date.now() + limitMs; !isComplete() && Date.now() < endMs; ) await sleep(25);
+    for (const endMs = Date.now() + limitMs; !isComplete() && Date.now() < endMs;) await sleep(25);
     expect(actual(), `${command}\n${printed}`).toEqual(expected);
     printed = "";
   }

@@ -1,6 +1,6 @@
 module orrery.dev/test/tools
 
-go 1.26
+go 1.27.0
 
 tool github.com/zegl/kube-score/cmd/kube-score
 

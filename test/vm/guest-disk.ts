@@ -10,6 +10,7 @@ const packages = [
   "linux-image-amd64",
   "systemd-sysv",
   "udev",
+  "libatomic1",
   "dbus",
   "apparmor",
   "openssh-server",

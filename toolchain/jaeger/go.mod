@@ -1,7 +1,7 @@
 // Jaeger in a module of its own: only experiments with traces need it. go.sum was begun with that of the release.
 module orrery.dev/toolchain/jaeger
 
-go 1.26.0
+go 1.27.0
 
 tool github.com/jaegertracing/jaeger/cmd/jaeger
 

@@ -1,7 +1,7 @@
 // kubo has its own module, because only Ceramic networks need it.
 module orrery.dev/toolchain/kubo
 
-go 1.26.0
+go 1.27.0
 
 tool github.com/ipfs/kubo/cmd/ipfs
 

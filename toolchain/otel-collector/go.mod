@@ -1,7 +1,7 @@
 // The OpenTelemetry Collector in a module of its own: only experiments that are watched need it.
 module orrery.dev/toolchain/otel-collector
 
-go 1.26.0
+go 1.27.0
 
 require (
 	github.com/open-telemetry/opentelemetry-collector-contrib/exporter/prometheusexporter v0.155.0

@@ -135,7 +135,7 @@ export class Members {
 
   async #sendWithRetries(first: MemberClient, progress: RequestState, remainingMs: () => number): Promise<Asked> {
     const { request, declined } = progress;
-    for (let member = first; ; ) {
+    for (let member = first; ;) {
       progress.attempts += 1;
       const exchange = member.send(request);
       const result = await this.#resultBeforeResend(member, exchange, declined, remainingMs);

@@ -160,7 +160,7 @@ export class MemberBlocks {
   }
 
   async readQueued(head: number): Promise<void> {
-    for (let remaining = readsPerRound; remaining > 0 && this.#member.canRead; ) {
+    for (let remaining = readsPerRound; remaining > 0 && this.#member.canRead;) {
       const heights = this.queue.due(head, this.#context.clock.nowUs(), maxConcurrentReads);
       if (heights.length === 0) break;
       remaining -= heights.filter((height) => !(this.hashAt(height) && this.queue.get(height)?.walk)).length;

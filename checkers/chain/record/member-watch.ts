@@ -176,7 +176,7 @@ export class MemberWatch implements WatchedMember {
     };
     const finalHeight = (countsUnread: boolean): number => {
       let height = head + 1;
-      for (let counted = 0; counted <= depth && height > Math.max(-1, head - depth - maxGapLength); ) {
+      for (let counted = 0; counted <= depth && height > Math.max(-1, head - depth - maxGapLength);) {
         height -= 1;
         if (isBlock(height) ?? countsUnread) counted += 1;
       }

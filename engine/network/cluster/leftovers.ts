@@ -179,7 +179,7 @@ async function waitForDeletion(
 ): Promise<void> {
   const uids = new Set(namespaces.map(({ metadata }) => metadata?.uid));
   let remaining: readonly V1Namespace[] = namespaces;
-  for (const deadline = Date.now() + deletionTimeoutMs; Date.now() < deadline; ) {
+  for (const deadline = Date.now() + deletionTimeoutMs; Date.now() < deadline;) {
     const { items } = await coreApi(config).listNamespace();
     remaining = items.filter(({ metadata }) => uids.has(metadata?.uid));
     if (remaining.length === 0) return;

@@ -58,7 +58,7 @@ export async function watchDeletion(
 ): Promise<string[]> {
   const warned = new Set<string>();
   let stuck = new Map<string, string>();
-  for (let waitMs = minPollIntervalMs; ; ) {
+  for (let waitMs = minPollIntervalMs; ;) {
     await delay(waitMs, undefined, { signal: stop }).catch(() => undefined); // an abort ends the loop
     if (stop.aborted) return [...stuck.values()];
     const startedMs = performance.now();

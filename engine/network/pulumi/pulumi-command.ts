@@ -107,7 +107,7 @@ async function spawnPulumi(
 async function readEvents(file: string, onEvent: (event: EngineEvent) => void, ended: AbortSignal): Promise<void> {
   const log = await open(file, "a+");
   let rest = Buffer.alloc(0);
-  for (let isLast = false; !isLast; ) {
+  for (let isLast = false; !isLast;) {
     // After an abort, the file is read one last time.
     await delay(100, undefined, { signal: ended }).catch(() => undefined);
     isLast = ended.aborted;

@@ -1,6 +1,6 @@
 module example.com/neo-connector
 
-go 1.25.0
+go 1.27.0
 
 require github.com/nspcc-dev/neo-go v0.120.0
 

@@ -1,5 +1,5 @@
 # Builds the connector on a machine without Rust: image: { build: ./connectors/redis-rust }
-FROM rust:1.95-bookworm AS build
+FROM rust:1.100-bookworm AS build
 WORKDIR /source
 COPY . .
 RUN sh build.sh

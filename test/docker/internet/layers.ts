@@ -5,7 +5,7 @@ import { cp, mkdir, mkdtemp, readFile, rename, symlink, writeFile } from "node:f
 import { join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { placeConda } from "../../../images/conda.ts";
-import { nodePackage } from "../../../images/parts.ts";
+import { nodePackage } from "../../../images/npm-project.ts";
 import { compilerVersions } from "../../../toolchain/compilers.ts";
 import { run } from "../../../toolchain/exec.ts";
 import { exists } from "../../../toolchain/files.ts";

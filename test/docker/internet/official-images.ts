@@ -27,7 +27,7 @@ export async function officialImages(
   home: OrreryHome,
   { folder, certificates, progress }: SubstituteOptions,
 ): Promise<Record<string, Image>> {
-  const debian = await debianLayer(home);
+  const debian = await debianLayer(home, ["libatomic1"]); // Node.js needs it.
   const withCompiler = await debianLayer(home, buildPackages);
   const busybox = await busyboxLayer(home, withCompiler);
   const trust = await createLayer(folder, (root) => cp(certificates, join(root, "etc/proxy.pem")));

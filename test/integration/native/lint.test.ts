@@ -18,7 +18,7 @@ test("new Rust and Go files pass clippy, rustfmt, go vet and gofmt", async () =>
 });
 
 test("Python files pass ruff", async () => {
-  const ruff = join(await pythonPrograms(["ruff==0.17.8"]), "ruff");
+  const ruff = join(await pythonPrograms(["ruff==0.17.9"]), "ruff");
   const options = ["--no-cache", "--line-length", "120", "--target-version", "py311"];
   // These programs of test networks predate the check.
   const folders = ["test", "--exclude", "test/e2e,test/releases"];

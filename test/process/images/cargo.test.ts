@@ -24,7 +24,7 @@ async function sudo(): Promise<{ readonly home: string; readonly folder: string 
   await chown(home, userId, userId);
   await writeFile(join(folder, "calls"), "");
   await chmod(join(folder, "calls"), 0o666);
-  await executable(join(home, ".cargo/bin/cargo"), `echo "cargo 1.95.0"; echo "$(id -u) $*" >> "${folder}/calls"`);
+  await executable(join(home, ".cargo/bin/cargo"), `echo "cargo 1.100.0"; echo "$(id -u) $*" >> "${folder}/calls"`);
   await executable(join(folder, "getent"), `echo u:x:${userId}:${userId}::${home}:/bin/sh`);
   vi.stubEnv("PATH", `${folder}:/usr/sbin:/usr/bin:/sbin:/bin`);
   vi.stubEnv("SUDO_UID", String(userId));
@@ -39,7 +39,7 @@ test.skipIf(process.getuid?.() !== 0)(
     const { home, folder } = await sudo();
     const orrery = new OrreryHome({ root: join(folder, "orrery") });
     const [cargo] = (await doctor(orrery, { target: "local" })).filter(({ name }) => name === "cargo");
-    expect(cargo).toMatchObject({ status: "ok", found: "1.95.0" });
+    expect(cargo).toMatchObject({ status: "ok", found: "1.100.0" });
     const program = await cargoBuild("nodes/kv", "orrery-kv", { home: orrery });
     expect(program).toBe(join(home, ".cache/orrery/cargo/kv/release/orrery-kv"));
     const calls = (await readFile(join(folder, "calls"), "utf8")).trim().split("\n");

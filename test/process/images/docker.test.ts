@@ -13,7 +13,7 @@ test("with umask 077, everyone can read the context that Docker gets, except for
   await writeFile(join(folder, "key"), "secret", { mode: 0o400 });
   await buildWithDocker(home, [assembledImage({ files: { "/key": join(folder, "key") } })]);
   const modes = new Map<string, number>();
-  await list({ file: join(bin, "input"), onReadEntry: ({ path, mode = 0 }) => modes.set(path, mode & 0o777) });
+  await list({ file: join(bin, "input"), onEntry: ({ path, mode = 0 }) => void modes.set(path, mode & 0o777) });
   expect(Object.fromEntries(modes)).toMatchObject({ Containerfile: 0o644, "toolchain/": 0o755, "local/0": 0o400 });
 });
 

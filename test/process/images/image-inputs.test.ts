@@ -11,12 +11,12 @@ test("reports a Rust compiler that is missing, too old or not configured, and in
     await requireRust("nodes/kv", { PATH: folder });
   };
   await expect(checkRust()).rejects.toThrow(
-    "nodes/kv needs a Rust compiler, version 1.90 or later: cargo is not on PATH",
+    "nodes/kv needs a Rust compiler, version 1.100 or later: cargo is not on PATH",
   );
   await expect(checkRust("echo cargo 1.63.0")).rejects.toThrow("is version 1.63.0");
   await expect(checkRust("echo no default is configured >&2; exit 1")).rejects.toThrow(
     "its output was: no default is configured",
   );
-  await expect(checkRust("echo cargo 1.95.0 and more")()).resolves.toBeUndefined();
+  await expect(checkRust("echo cargo 1.100.0 and more")()).resolves.toBeUndefined();
   await rm(folder, { recursive: true });
 });

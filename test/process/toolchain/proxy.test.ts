@@ -63,7 +63,7 @@ test("disableGlobalProxy makes the CLI's requests bypass the proxy even if NODE_
   const env = { NODE_USE_ENV_PROXY: "1", http_proxy: proxy.url, no_proxy: "", NO_PROXY: "" };
   const responseWith = async (preamble: string) =>
     (await execute(process.execPath, ["--input-type=module", "-e", script(preamble)], { env })).stdout;
-  expect(await responseWith("")).toBe("none");
+  expect(await responseWith("")).toBe(""); // The proxy answers without a body.
   expect(await responseWith('import { disableGlobalProxy } from "./toolchain/proxy.ts"; disableGlobalProxy();')).toBe(
     "direct",
   );

@@ -189,7 +189,7 @@ describe("tool resolution", () => {
     const failed = resolveFrom(await temporaryHome(), ["widget"], { table, sources, environment });
     await expect(failed).rejects.toBeInstanceOf(EnvironmentError);
     await expect(failed).rejects.toThrow(
-      /not in the cache.*widget is not on PATH.*no official release.*Install Go 1\.21/s,
+      /not in the cache.*widget is not on PATH.*no official release.*Install Go 1\.27/s,
     );
   });
 

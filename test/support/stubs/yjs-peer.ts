@@ -18,7 +18,7 @@ export class YjsPeer {
   constructor(name: string, port: number) {
     this.#socket = connect(port, "127.0.0.1");
     this.#beat = setInterval(() => this.#send(alive), 500);
-    this.#socket.on("data", (chunk) => this.#read(chunk));
+    this.#socket.on("data", (chunk: Buffer) => this.#read(chunk));
     this.#send(hello, Buffer.from(name));
     this.#send(version, encodeStateVector(this.document));
     this.document.on("update", (bytes: Uint8Array, origin: unknown) => {

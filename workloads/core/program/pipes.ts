@@ -70,7 +70,7 @@ export function readLines(
   let parts: Buffer[] = [];
   let bytes = 0;
   stream.on("data", (chunk: Buffer) => {
-    for (let start = 0; start < chunk.length; ) {
+    for (let start = 0; start < chunk.length;) {
       const newline = chunk.indexOf("\n", start);
       const part = chunk.subarray(start, newline === -1 ? undefined : newline);
       bytes += part.length;

@@ -1,5 +1,5 @@
 import { gunzipSync, gzipSync } from "node:zlib";
-import { Header, Parser } from "tar";
+import { entries, Header } from "tar";
 import { expect, test } from "vitest";
 import { redactFile } from "../../../../engine/redaction/captured-files.ts";
 import { Redactor } from "../../../../engine/redaction/redactor.ts";
@@ -19,19 +19,10 @@ function tarOf(files: Readonly<Record<string, Buffer>>): Buffer {
 }
 
 /** Reads an archive, and fails if one of its headers is invalid. */
-function filesIn(archive: Buffer): Promise<Record<string, Buffer>> {
+async function filesIn(archive: Buffer): Promise<Record<string, Buffer>> {
   const files: Record<string, Buffer> = {};
-  return new Promise((resolve, reject) => {
-    const parser = new Parser({ strict: true });
-    parser.on("entry", (entry) => {
-      files[entry.path] = Buffer.alloc(0);
-      entry.on("data", (data: Buffer) => {
-        files[entry.path] = Buffer.concat([files[entry.path] ?? Buffer.alloc(0), data]);
-      });
-    });
-    parser.on("error", reject).on("end", () => resolve(files));
-    parser.end(archive);
-  });
+  for await (const entry of entries(archive, { strict: true })) files[entry.path] = Buffer.from(await entry.bytes());
+  return files;
 }
 
 test("an archive stays readable when its names, its files and its compressed files are redacted", async () => {

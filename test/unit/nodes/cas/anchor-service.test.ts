@@ -29,7 +29,7 @@ const streamOf = (cid: CID): string => base36.encode(Uint8Array.from([0xce, 0x01
 /** Parses the roots and blocks of a CAR file, independently of the encoder under test. */
 function readCar(bytes: Uint8Array): { readonly roots: readonly CID[]; readonly blocks: ReadonlyMap<string, unknown> } {
   const sections: Uint8Array[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     let size = 0;
     for (let shift = 0, more = true; more; shift += 7) {
       const byte = bytes[at++] ?? 0;

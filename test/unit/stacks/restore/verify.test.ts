@@ -63,18 +63,23 @@ describe("an archive for volume.from", () => {
   });
 
   test.each([
-    ["1.0, which macOS writes", "22 GNU.sparse.major=1\n28 GNU.sparse.name=chain.db\n", "GNUSparseFile.0/chain.db"],
-    ["0.0", "26 GNU.sparse.numblocks=1\n", "chain.db"],
-  ])("is refused for a sparse file in the pax format %s", async (_, attributes, path) => {
+    ["1.0, which macOS writes", "major=1 minor=0 name=chain.db realsize=9000", "GNUSparseFile.0/chain.db"],
+    ["0.0", "size=9000 numblocks=1 offset=0 numbytes=700", "chain.db"],
+  ])("is refused for a sparse file in the pax format %s", async (_, fields, path) => {
+    const records = fields.split(" ").map((field) => ` GNU.sparse.${field}\n`);
+    const attributes = records.map((record) => `${record.length + 2}${record}`).join("");
     const size = attributes.length;
     const header = encodeHeader({ type: "ExtendedHeader", path: "PaxHeader/chain.db", size });
-    const archive = Buffer.concat([
-      header,
-      Buffer.from(attributes),
-      paddingAfter(size),
-      archiveOf({ path, size: 700 }),
-    ]);
+    const file = archiveOf({ path, size: 700 });
+    if (fields.includes("major=1")) file.write("1\n0\n188\n".padEnd(512, "\0"), 512); // The content starts with a map of its data.
+    const archive = Buffer.concat([header, Buffer.from(attributes), paddingAfter(size), file]);
     await expect(verifyArchive(archive)).rejects.toThrow(/: chain.db is stored as a sparse file.*--no-read-sparse/);
+  });
+
+  test("is refused if an entry follows a single empty block, behind which it would not be checked", async () => {
+    const first = archiveOf({ path: "data", size: 1 }).subarray(0, -512);
+    const archive = Buffer.concat([first, archiveOf({ path: "../outside", size: 1 })]);
+    await expect(verifyArchive(archive)).rejects.toThrow("an entry follows a single empty block");
   });
 
   test("is refused if it has another format", async () => {
@@ -93,7 +98,7 @@ describe("a folder for volume.from", () => {
     await mkdir(join(folder, "inner"));
     await writeFile(join(folder, name), content);
     await symlink(name, join(folder, "link"));
-    extract({ cwd: copy, sync: true, strict: true }).end(await buffer(inLargeChunks(packFolder(folder))));
+    await extract({ input: await buffer(inLargeChunks(packFolder(folder))), cwd: copy, strict: true });
     expect(await readFile(join(copy, "link"), "utf8")).toBe(content);
   });
 

@@ -188,7 +188,7 @@ describe("events for ceramic-one (tested only against a stub)", () => {
 /** Parses a CARv1 file into its roots and blocks. */
 function parseCar(bytes: Uint8Array): { roots: CID[]; blocks: { cid: CID; bytes: Uint8Array }[] } {
   const sections: Uint8Array[] = [];
-  for (let offset = 0; offset < bytes.length; ) {
+  for (let offset = 0; offset < bytes.length;) {
     const [length, size] = varint.decode(bytes.subarray(offset));
     sections.push(bytes.subarray(offset + size, offset + size + length));
     offset += size + length;
