@@ -4,7 +4,6 @@ import { createReadStream } from "node:fs";
 import { cp, mkdir, mkdtemp, readFile, rename, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { pipeline } from "node:stream/promises";
-import { placeConda } from "../../../images/conda.ts";
 import { nodePackage } from "../../../images/npm-project.ts";
 import { compilerVersions } from "../../../toolchain/compilers.ts";
 import { run } from "../../../toolchain/exec.ts";
@@ -77,16 +76,17 @@ export const nodeLayer = (home: OrreryHome): Promise<Layer> =>
     await run("npm", ["install", "--global", "--prefix", prefix, "npm@11"]);
   });
 
-/** The pinned Rust from conda-forge, regardless of the version that this machine has. */
-export const rustLayer = (home: OrreryHome): Promise<Layer> =>
-  cachedLayer(home, `rust-${compilerVersions.rust}`, async (root) => {
-    const processor = process.arch === "arm64" ? "aarch64" : "x86_64";
-    const packages = ["rust", `rust-std-${processor}-unknown-linux-gnu`].map(
-      (name) => `${name}=${compilerVersions.rust}`,
-    );
-    // The linker and the C library are those of Debian, as in the official image.
-    await placeConda(["--no-deps", ...packages], join(root, "usr/local"), { home, signal: undefined });
+/** The Rust of this machine, which must have the pinned minor version. The linker is Debian's, as in the official image. */
+export async function rustLayer(home: OrreryHome): Promise<Layer> {
+  const [, version = ""] = (await run("rustc", ["--version"])).split(" ");
+  if (!version.startsWith(`${compilerVersions.rust}.`))
+    throw new Error(`these tests need Rust ${compilerVersions.rust}.x on PATH, not ${version}`);
+  const folder = (await run("rustc", ["--print", "sysroot"])).trim();
+  return await cachedLayer(home, `rust-${version}`, async (root) => {
+    await mkdir(join(root, "usr/local"), { recursive: true });
+    await run("cp", ["-RH", join(folder, "bin"), join(folder, "lib"), join(root, "usr/local")]);
   });
+}
 
 /** The Go of this machine, which must have the pinned minor version. */
 export async function goLayer(home: OrreryHome): Promise<Layer> {
