@@ -9,7 +9,13 @@ import { withLock } from "../toolchain/lock.ts";
 import { type SuiteName, suiteNames, suiteOf } from "./suites.ts";
 import { type Level, levels, testSeed, variables } from "./support/level.ts";
 import { latestRelease } from "./support/releases.ts";
-import { changedFiles, projectFiles, type Selection, selectTests, unchangedSuites } from "./support/runner/changed.ts";
+import {
+  changedFiles,
+  changedOptionalSuites,
+  projectFiles,
+  type Selection,
+  selectTests,
+} from "./support/runner/changed.ts";
 import { runSuite } from "./support/runner/suite-process.ts";
 import { readTally, tallyText, tallyVariable, withSkipFailures } from "./support/runner/tally.ts";
 import { shareTestHome } from "./support/runner/test-home.ts";
@@ -21,6 +27,7 @@ interface Options {
   readonly changed?: true;
   readonly since?: string;
   readonly skipUnchanged?: true;
+  readonly optionalWithin?: number;
   readonly fullLength?: true;
   readonly seed?: number;
   readonly list?: true;
@@ -30,6 +37,11 @@ const remainingTests = [
   "These were the unit tests. To run the rest, as root on Linux: npm run test:all",
   "That takes hours; test/README.md has shorter selections, such as .ci/run.",
 ];
+
+const lateNotes = (late: readonly SuiteName[]): string[] =>
+  late.length === 0
+    ? []
+    : [`No time was left for these optional suites. To run them: npm run test:all -- --level ci ${late.join(" ")}`];
 
 const print = (text: string): void => void process.stdout.write(`${text}\n`);
 
@@ -43,11 +55,12 @@ const command = new Command("npm run test:all --")
     new Option("--since <commit>", "compare with this commit instead of origin/main").implies({ changed: true }),
   )
   .option("--skip-unchanged", "leave out the optional suites whose files have not changed since the latest release")
+  .option("--optional-within <minutes>", "start no optional suite after this many minutes", parseWholeNumber)
   .option("--full-length", "run endurance suites at their full length, which takes hours")
   .option(
     "--seed <number>",
     "seed of generated cases and of slices (default: random at level all, otherwise the date)",
-    parseSeed,
+    parseWholeNumber,
   )
   .option("--list", "print the selected suites and files, and run nothing")
   .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : 3))
@@ -75,7 +88,7 @@ function addSuites(text: string, previous: readonly SuiteName[] = []): SuiteName
   return [...previous, ...names];
 }
 
-function parseSeed(text: string): number {
+function parseWholeNumber(text: string): number {
   if (!/^\d{1,9}$/.test(text)) throw new InvalidArgumentError("Use a whole number of at most nine digits.");
   return Number(text);
 }
@@ -88,23 +101,28 @@ async function select(named: readonly SuiteName[]): Promise<Selection> {
   const candidates: Selection = options.changed
     ? selectTests(await changedFiles(options.since).catch(cannotCompare), await projectFiles())
     : new Map(suiteNames.map((name) => [name, []]));
-  const omitted = [...(options.except ?? []), ...(options.skipUnchanged ? await unchangedSinceRelease() : [])];
   const isWanted = (name: SuiteName) =>
-    isInLevel(name) && (named.length === 0 || named.includes(name)) && !omitted.includes(name);
-  return new Map([...candidates].filter(([name]) => isWanted(name)));
+    isInLevel(name) && (named.length === 0 || named.includes(name)) && !options.except?.includes(name);
+  const ordered = options.skipUnchanged ? await withoutUnchangedSuites() : suiteNames;
+  const wanted = ordered.filter((name) => candidates.has(name) && isWanted(name));
+  return new Map(wanted.map((name) => [name, candidates.get(name) ?? []]));
 }
 
-async function unchangedSinceRelease(): Promise<SuiteName[]> {
+/** Returns the required suites, and then the changed optional ones. Those with the latest changes come first. */
+async function withoutUnchangedSuites(): Promise<SuiteName[]> {
+  const required = suiteNames.filter((name) => !suiteOf(name).onlyIfChanged);
+  const optional = suiteNames.filter((name) => suiteOf(name).onlyIfChanged);
   try {
-    const unchanged = unchangedSuites(await changedFiles(latestRelease));
+    const changed = changedOptionalSuites(await changedFiles(latestRelease));
+    const unchanged = optional.filter((name) => !changed.includes(name));
     process.stderr.write(
       `Unchanged since release ${latestRelease}, and left out: ${unchanged.join(", ") || "none"}.\n`,
     );
-    return unchanged;
+    return [...required, ...changed];
   } catch (error) {
     // A shallow clone does not have the commit of the release.
     process.stderr.write(`No suite is left out, because the changes are unknown: ${messageOf(error)}\n`);
-    return [];
+    return [...required, ...optional];
   }
 }
 
@@ -120,10 +138,16 @@ async function runAll(selection: Selection): Promise<void> {
   for (const kind of ["SIGINT", "SIGTERM"] as const) process.on(kind, () => interrupt.abort());
   const folder = mkdtempSync(join(tmpdir(), "orrery-tests-"));
   const file = process.env[tallyVariable] ?? join(folder, "tally");
+  const optionalEndMs = performance.now() + (options.optionalWithin ?? Number.POSITIVE_INFINITY) * 60_000;
+  const late: SuiteName[] = [];
   const home = await shareTestHome();
   try {
     for (const [index, [name, files]] of [...selection].entries()) {
-      const { isEndurance, isIndependent } = suiteOf(name);
+      const { isEndurance, isIndependent, onlyIfChanged } = suiteOf(name);
+      if (onlyIfChanged && performance.now() >= optionalEndMs) {
+        late.push(name);
+        continue;
+      }
       const seedFlag = isEndurance || isIndependent ? `, --seed ${seed}` : "";
       if (!interrupt.signal.aborted) print(`\n== ${name} (${index + 1} of ${selection.size}${seedFlag})`);
       await runSuite({ name, args: ["--project", name, ...files], tally: file, interrupt: interrupt.signal });
@@ -133,6 +157,7 @@ async function runAll(selection: Selection): Promise<void> {
   }
   const tally = withSkipFailures(readTally(file), process.env.ORRERY_REQUIRE_CLUSTER === "1");
   rmSync(folder, { recursive: true });
-  process.stdout.write(`\n${tallyText(tally, options.level === "quick" ? remainingTests : [])}`);
+  const notes = options.level === "quick" ? remainingTests : lateNotes(late);
+  process.stdout.write(`\n${tallyText(tally, notes)}`);
   process.exitCode = tally.failures.length > 0 ? 1 : 0;
 }

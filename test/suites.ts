@@ -4,7 +4,10 @@ import type { Level } from "./support/level.ts";
 export interface Suite {
   /** The lowest level that runs the suite. Each level includes the levels below it. */
   readonly level: Level;
-  /** `.ci/run` leaves the suite out unless its tests or the files that it covers have changed since the latest release. */
+  /**
+   * The suite is optional: `.ci/run` runs it if its tests or the files that it covers have changed since the latest
+   * release, and if time is left.
+   */
   readonly onlyIfChanged?: true;
   /** Glob patterns of the test files. A file belongs to exactly one suite. */
   readonly include: readonly string[];
@@ -34,7 +37,7 @@ const docker = (name: string, covers: readonly string[]): Suite => ({
   covers: [...covers, "targets", "images", "test/docker/{images,as-user.sh,runc-capabilities.ts}"],
 });
 
-/** A suite that runs the test runner or the linters of another language. */
+/** A suite that runs the test runner of another language. */
 const native = (name: string, covers: readonly string[]): Suite => ({
   level: "ci",
   onlyIfChanged: true,
@@ -254,7 +257,11 @@ export const suites = {
   "mesh-peer": native("mesh-peer", ["nodes/mesh"]),
   "quorum-agent": native("quorum-agent", ["nodes/quorum"]),
   /** The linters of the Rust, Go and Python code. */
-  "native-lint": native("lint", ["**/*.{rs,go,py}", "test/integration/native/lint-exempt.txt"]),
+  "native-lint": {
+    level: "ci",
+    include: integration("native/lint"),
+    covers: ["**/*.{rs,go,py}", "test/integration/native/lint-exempt.txt"],
+  },
   workflows: {
     level: "ci",
     onlyIfChanged: true,

@@ -10,10 +10,10 @@ import { execute } from "../../support/cli.ts";
 import { releases } from "../../support/releases.ts";
 import {
   changedFiles,
+  changedOptionalSuites,
   projectFiles,
   selectTests,
   suitesCovering,
-  unchangedSuites,
 } from "../../support/runner/changed.ts";
 
 const files = await projectFiles();
@@ -80,20 +80,26 @@ describe("the suites of .ci/run", () => {
     "card",
     "pulumi",
     "gate-model",
+    "native-lint",
   ];
-  const selected = (...changed: string[]) => fixedSet.filter((name) => !unchangedSuites(changed).includes(name));
 
   test("are the same for no change, for shared code and for a README", () => {
-    expect(selected()).toEqual(always);
-    expect(selected("cli/main.ts", "nodes/mesh/README.md")).toEqual(always);
+    expect(fixedSet.filter((name) => !suiteOf(name).onlyIfChanged)).toEqual(always);
+    expect(changedOptionalSuites([])).toEqual([]);
+    expect(changedOptionalSuites(["cli/main.ts", "nodes/mesh/README.md"])).toEqual([]);
   });
 
   test.each([
-    ["nodes/mesh/src/added.rs", ["mesh", "mesh-peer", "native-lint"]],
+    ["nodes/mesh/src/added.rs", ["mesh", "mesh-peer"]],
     ["test/e2e/dht.test.ts", ["dht"]],
     [".github/workflows/test.yml", ["workflows"]],
   ])("grow with a change to %s", (file, added) => {
-    expect(selected(file).filter((name) => !always.includes(name))).toEqual(added);
+    expect(changedOptionalSuites([file])).toEqual(added);
+  });
+
+  test("have each optional suite once, in the order of the changes", () => {
+    const changed = [".github/workflows/test.yml", "test/e2e/dht.test.ts", "action.yml"];
+    expect(changedOptionalSuites(changed)).toEqual(["workflows", "dht"]);
   });
 });
 
@@ -144,7 +150,7 @@ describe("test:changed", () => {
     expect(selectTests(["cli/commands/new.ts"], files).get("process")).toContain("test/process/cli/bad-input.test.ts");
   });
 
-  test("committed, renamed, uncommitted and untracked changes of a branch all count", async () => {
+  test("committed, renamed, uncommitted and untracked changes of a branch all count, the latest first", async () => {
     const cwd = await mkdtemp(join(tmpdir(), "orrery-changed-"));
     onTestFinished(() => rm(cwd, { recursive: true }));
     const identity = ["-c", "user.name=test", "-c", "user.email=test@example.org", "-c", "commit.gpgsign=false"];
@@ -156,8 +162,11 @@ describe("test:changed", () => {
     await git("switch", "--create", "work");
     await git("mv", "before", "after");
     await git("commit", "--message=rename");
+    await writeFile(join(cwd, "later"), "later");
+    await git("add", "later");
+    await git("commit", "--message=addition");
     for (const name of ["edited", "untracked"]) await writeFile(join(cwd, name), "new");
-    expect((await changedFiles(undefined, cwd)).sort()).toEqual(["after", "before", "edited", "untracked"]);
+    expect(await changedFiles(undefined, cwd)).toEqual(["untracked", "edited", "later", "after", "before"]);
     expect((await changedFiles("HEAD", cwd)).sort()).toEqual(["edited", "untracked"]);
 
     await writeFile(join(cwd, "package.json"), '{\n  "@pulumi/aws": "7.49.0"\n}\n');
@@ -177,6 +186,23 @@ describe("the runner", () => {
 
   test("selects the fixed set for the level ci", async () => {
     expect(await list("--level", "ci")).toMatchObject({ code: 0, stdout: `${fixedSet.join("\n")}\n` });
+  });
+
+  test("lists the changed optional suites after the required ones", async () => {
+    const listed = (await list("--level", "ci", "--skip-unchanged")).stdout.trim().split("\n");
+    const required = fixedSet.filter((name) => !suiteOf(name).onlyIfChanged);
+    expect(listed.slice(0, required.length)).toEqual(required);
+  });
+
+  test("starts no optional suite after the time limit, and names it", async () => {
+    const cache = await mkdtemp(join(tmpdir(), "orrery-runner-"));
+    onTestFinished(() => rm(cache, { recursive: true }));
+    // The outer test run holds the lock of its own cache, and has its own tally.
+    const env = { ORRERY_CACHE: cache, ORRERY_TEST_TALLY: undefined };
+    const args = ["test/run.ts", "--level", "ci", "--optional-within", "0", "workflows"];
+    const { code, stdout } = await execute(process.execPath, args, { env });
+    expect(code).toBe(0);
+    expect(stdout).toMatch(/No time was left .* -- --level ci workflows\n0 passed, 0 failed, 0 skipped\n$/);
   });
 
   test.each([

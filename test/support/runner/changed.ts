@@ -6,7 +6,7 @@ import { isModule, References } from "./references.ts";
 
 /**
  * Lists the files that differ from the point where HEAD branched off a commit, including uncommitted and untracked files.
- * A dependency whose version changed is listed as `node_modules/<name>`.
+ * A dependency whose version changed is listed as `node_modules/<name>`. The most recent changes come first.
  *
  * @param since Default: `origin/main`, or `main` in a repository without that remote branch
  */
@@ -18,7 +18,12 @@ export async function changedFiles(since: string | undefined, cwd = "."): Promis
   const untracked = await git("ls-files", "--others", "--exclude-standard", "-z");
   const versions = (await git("diff", "--unified=0", base, "--", "package.json")).matchAll(/^\+\s*"([^"]+)": "\d/gm);
   const dependencies = [...versions].map(([, name]) => `node_modules/${name}`);
-  return [...`${tracked}${untracked}`.split("\0").filter((file) => file !== ""), ...dependencies];
+  const uncommitted = await git("diff", "--name-only", "--no-renames", "-z", "HEAD");
+  const committed = await git("log", "--format=", "--name-only", "--no-renames", "-z", `${base}..HEAD`);
+  const history = `${untracked}${uncommitted}${committed}`.split("\0");
+  const ageOf = (file: string) => history.indexOf(dependencies.includes(file) ? "package.json" : file);
+  const changed = [...`${tracked}${untracked}`.split("\0").filter((file) => file !== ""), ...dependencies];
+  return changed.sort((one, other) => ageOf(one) - ageOf(other));
 }
 
 /** Lists the tracked and untracked files of the project. */
@@ -27,20 +32,26 @@ export async function projectFiles(): Promise<string[]> {
   return listed.split("\0").filter((file) => file !== "");
 }
 
-/** Returns the suites whose `covers` name a file or one of its parent folders. */
-export const suitesCovering = (file: string): SuiteName[] =>
-  suiteNames.filter((name) =>
-    suiteOf(name).covers.some((pattern) => matchesGlob(file, pattern) || matchesGlob(file, `${pattern}/**`)),
-  );
+const covers = (name: SuiteName, file: string): boolean =>
+  suiteOf(name).covers.some((pattern) => matchesGlob(file, pattern) || matchesGlob(file, `${pattern}/**`));
 
-/** Returns the suites with `onlyIfChanged` whose tests and covered files are all unchanged. READMEs do not count. */
-export function unchangedSuites(changed: readonly string[]): SuiteName[] {
-  const covering = changed.filter((file) => !file.endsWith("README.md")).flatMap(suitesCovering);
-  return suiteNames.filter((name) => {
-    const { onlyIfChanged, include } = suiteOf(name);
-    const hasChangedTest = include.some((pattern) => changed.some((file) => matchesGlob(file, pattern)));
-    return onlyIfChanged && !hasChangedTest && !covering.includes(name);
-  });
+/** Returns the suites whose `covers` name a file or one of its parent folders. */
+export const suitesCovering = (file: string): SuiteName[] => suiteNames.filter((name) => covers(name, file));
+
+/**
+ * Returns the optional suites whose tests or covered files have changed, in the order of their first such file. READMEs do
+ * not count.
+ */
+export function changedOptionalSuites(changed: readonly string[]): SuiteName[] {
+  const files = changed.filter((file) => !file.endsWith("README.md"));
+  const affects = (name: SuiteName, file: string) =>
+    covers(name, file) || suiteOf(name).include.some((pattern) => matchesGlob(file, pattern));
+  return suiteNames
+    .filter((name) => suiteOf(name).onlyIfChanged)
+    .map((name) => ({ name, position: files.findIndex((file) => affects(name, file)) }))
+    .filter(({ position }) => position >= 0)
+    .sort((one, other) => one.position - other.position)
+    .map(({ name }) => name);
 }
 
 /** The suites to run, in their order. A list of files restricts a suite to these; an empty list runs all of it. */
