@@ -7,6 +7,8 @@
 export const setUpLimitMs = 150_000;
 /** How long the conductor waits for the remaining workers after the first one joins, before it aborts the run. */
 export const barrierLimitMs = setUpLimitMs + 30_000;
+/** The limit for replacing the pod and the volumes of a member that starts late, while the workers wait for the load. */
+export const holdBackLimitMs = barrierLimitMs - 30_000;
 /** How long a worker waits for the other workers to join. */
 export const joinLimitMs = barrierLimitMs + 30_000;
 

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { isGroupPod } from "../../../schema/network/groups.ts";
 import type { Endpoint, FaultEvidence, PlannedMemberFault } from "../../../schema/run/spec.ts";
+import { holdBackLimitMs } from "../../../schema/run/time-limits.ts";
 import {
   addObservation,
   type BasicFaultContext,
@@ -13,8 +14,6 @@ import { killFault } from "./kill.ts";
 import { deleteClaims, findNewClaims, hasNewClaims } from "./wipe.ts";
 
 const pollMs = 200;
-/** The timeout for replacing the pod and its volumes before the load. */
-const replaceTimeoutMs = 90_000;
 
 /**
  * Starts members in the middle of a run. Before the load, each member gets an empty volume and a new pod that an init
@@ -49,7 +48,7 @@ async function holdBack(
   const { kubernetes, spec, now, over } = context;
   const { namespace } = spec.pods;
   const ordinals = "ordinals" in fault.target ? fault.target.ordinals : [];
-  const limitMs = now() + replaceTimeoutMs;
+  const limitMs = now() + holdBackLimitMs;
   evidence.members = [];
   const replace = async (endpoint: Endpoint) => {
     const { pod: name, ordinal } = endpoint;
@@ -71,8 +70,11 @@ async function holdBack(
     await deleteClaims(context, evidence, member, pod.claims);
     await kubernetes.delete(namespace, pod);
     while (member.goneAtMs === null) {
-      if (now() > limitMs || over.aborted)
-        throw new Error(`${name} was not replaced by a pod that waits for its start`);
+      if (over.aborted) throw new Error(`the run ended before ${name} was replaced`);
+      if (now() > limitMs)
+        throw new Error(
+          `${name} was not replaced within ${holdBackLimitMs / 1000} s by a pod that waits for its start; \`orrery pods ${name}\` shows its state`,
+        );
       await sleep(pollMs);
       const next = await kubernetes.pod(namespace, name);
       if (next === undefined || next.uid === pod.uid || next.hold !== "running") continue;

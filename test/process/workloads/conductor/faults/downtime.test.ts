@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
 import { type FaultEvidence, holdName, type PlannedMemberFault, type RunSpec } from "../../../../../schema/run/spec.ts";
+import { barrierLimitMs } from "../../../../../schema/run/time-limits.ts";
 import type { AgentFaultInjector } from "../../../../../workloads/conductor/faults/agent-faults.ts";
 import type { FaultContext } from "../../../../../workloads/conductor/faults/context.ts";
 import { executeFault, initialEvidence } from "../../../../../workloads/conductor/faults/execute-fault.ts";
@@ -36,6 +37,8 @@ class Cluster {
   obeysHolds = true;
   hasHoldContainer = true;
   deletesClaims = true;
+  /** The time that passes on the conductor's clock while the pod is replaced before the load. */
+  replacementMs = 0;
   /** The number of system calls that a disk fault affects. */
   calls = 3;
   #isWiped = false;
@@ -159,7 +162,8 @@ class Cluster {
   /** Prepares a fault as the conductor does before the load starts. */
   async prepare(fault: PlannedMemberFault) {
     const state = { faults: [initialEvidence(fault, 0)] } as RunState;
-    const dependencies = { kubernetes: this.kubernetes, runKey: "00".repeat(32), now: Date.now } as RunDependencies;
+    const now = () => Date.now() + (this.#isWiped ? this.replacementMs : 0);
+    const dependencies = { kubernetes: this.kubernetes, runKey: "00".repeat(32), now } as RunDependencies;
     const runControl = { over: this.over.signal, save: async () => undefined };
     const refusal = await prepareFaults({ ...this.context.spec, faults: [fault] }, state, dependencies, runControl);
     return { refusal, evidence: state.faults[0] };
@@ -240,6 +244,16 @@ describe("a late start", () => {
     const cluster = Object.assign(new Cluster(), { deletesClaims: false });
     expect((await cluster.prepare(fault)).refusal).toContain("kv-0 did not get empty volumes");
     expect(cluster).toMatchObject(released);
+  });
+
+  test("waits for a pod whose replacement takes two minutes", async () => {
+    const cluster = Object.assign(new Cluster(), { replacementMs: 120_000 });
+    expect([(await cluster.prepare(fault)).refusal, cluster.state]).toEqual([undefined, "held"]);
+  });
+
+  test("aborts the run, and names the limit, if the replacement takes longer than the workers wait", async () => {
+    const cluster = Object.assign(new Cluster(), { replacementMs: barrierLimitMs });
+    expect((await cluster.prepare(fault)).refusal).toMatch(/kv-0 was not replaced within 150 s .*`orrery pods kv-0`/);
   });
 
   test("is not counted as applied if the member started early", async () => {
