@@ -1,4 +1,3 @@
-import { readFileSync } from "node:fs";
 import { mkdir, readFile, rm, symlink, writeFile } from "node:fs/promises";
 import { basename, join, posix } from "node:path";
 import { z } from "zod";
@@ -20,22 +19,20 @@ const releaseMarginMs = 86_400_000;
 const fix = "Check that this version exists (npm view <name> versions) and that npm can reach its registry (npm ping).";
 
 /** Matches the lines of a failed install script that would push the compiler's messages out of an error. */
-const npmNoisePattern = /gyp (info|ERR! (?!stack Error))|A complete log|^$/;
+export const npmNoisePattern = /gyp (info|ERR! (?!stack Error))|A complete log|^$/;
 
 const manifestSchema = z.object({ bin: z.union([z.string(), z.record(z.string(), z.string())]).default({}) });
 const timesSchema = z.record(z.string(), z.unknown());
 
-/** Returns the version of Node.js that Orrery's own images run. */
-export function defaultNodeVersion(): string {
-  const manifest = JSON.parse(readFileSync(join(sourceRoot, "package.json"), "utf8"));
-  return String(manifest.optionalDependencies[`node-linux-${process.arch}`]);
-}
+/**
+ * The Node.js of a user's image that selects none. It does not follow Orrery's own, because the native add-ons of an existing
+ * experiment may not compile for a later major version.
+ */
+export const defaultNodeVersion = "24.21.0";
 
 /** Adds Node.js to a list of packages that does not select a version of it. */
 export const withNode = (packages: readonly string[]): readonly string[] =>
-  packages.some((one) => splitNpmPackage(one).name === "node")
-    ? packages
-    : [`node@${defaultNodeVersion()}`, ...packages];
+  packages.some((one) => splitNpmPackage(one).name === "node") ? packages : [`node@${defaultNodeVersion}`, ...packages];
 
 /**
  * Downloads Node.js and npm packages into a folder that becomes the root of an image, and links their programs into

@@ -22,3 +22,11 @@ test("a compile error is not blamed on the internet connection", async () => {
   await writeFile(join(bin, "docker"), "#!/bin/sh\necho 'error[E0658]: guards are experimental' >&2\nexit 1\n");
   await expect(buildWithDocker(home, ["mesh"])).rejects.toThrow(/E0658.*The sources do not compile/s);
 });
+
+test("the error of a native add-on has the compiler's message instead of node-gyp's details", async () => {
+  const { bin, home } = await stubDocker();
+  const details = Array.from({ length: 12 }, () => "gyp ERR! cwd /npm");
+  const output = ["nan.h:436:59: error: no such member", "gyp ERR! build error", ...details];
+  await writeFile(join(bin, "docker"), `#!/bin/sh\necho '${output.join("\n")}' >&2\nexit 1\n`);
+  await expect(buildWithDocker(home, ["mesh"])).rejects.toThrow(/no such member.*another version of Node\.js/s);
+});

@@ -50,7 +50,7 @@ beforeAll(async () => {
   const node = { "bin/node": `#!/bin/sh\nexec '${process.execPath}' "$@"\n`, "include/node/node.h": "" };
   for (const cpu of ["x64", "arm64"]) {
     const manifest = { name: `node-linux-${cpu}`, os: "linux", cpu, bin: { node: "bin/node" } };
-    for (const version of ["18.0.0", defaultNodeVersion()]) await publish("2025-01-01", { ...manifest, version }, node);
+    for (const version of ["18.0.0", defaultNodeVersion]) await publish("2025-01-01", { ...manifest, version }, node);
   }
   const library = { name: "library", bin: { sleep: "index.js" } };
   await publish("2023-03-01T12:00Z", { ...library, version: "1.0.0" }, { "index.js": "" });
@@ -136,7 +136,7 @@ test(
     const read = (path: string) => readFile(join(folder, "contexts", name, path), "utf8");
     expect(await read("Containerfile")).toMatch(/RUN sh \/npm-build.sh \/npm\n.*COPY --from=npm \/npm\/ \/\n/s);
     expect(await read("images/npm-build.sh")).toContain("npm rebuild");
-    expect(await read(`npm/node_modules/node-linux-${otherCpu}/package.json`)).toContain(defaultNodeVersion());
+    expect(await read(`npm/node_modules/node-linux-${otherCpu}/package.json`)).toContain(defaultNodeVersion);
     await access(join(folder, "contexts", name, "npm/usr/local/bin/node"));
     await expect(read("npm/node_modules/@example/chain/headers")).rejects.toThrow("ENOENT");
   },

@@ -7,6 +7,7 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { contentTag } from "../../../images/archives.ts";
 import { baseImagesIn, buildFileOf } from "../../../images/build-file.ts";
 import { writeContext } from "../../../images/contexts.ts";
+import { withNode } from "../../../images/npm-programs.ts";
 import { recipeOf } from "../../../images/table.ts";
 import { assembledImage, goProgramName } from "../../../schema/images/assembled-image.ts";
 import { findImages, planImages } from "../../../targets/images.ts";
@@ -144,4 +145,9 @@ test("pulls the published image if its registry is reachable, unless a substitut
   await writeFile(join(home.images, `${name}-${tag}.tar`), "");
   expect(await plan("0")).toEqual(substituted);
   expect([await deployed(true), await deployed(false)]).toEqual([`orrery.dev/${name}:${tag}`, pull]);
+});
+
+test("an image from npm packages keeps the Node.js of the released versions, unless it selects one", () => {
+  expect(withNode(["ganache@7.9.2"])).toEqual([expect.stringMatching(/^node@24\./), "ganache@7.9.2"]);
+  expect(withNode(["node@26.11.1"])).toEqual(["node@26.11.1"]);
 });
