@@ -194,7 +194,6 @@ export const suites = {
     level: "ci",
     include: [...e2e("releases"), ...integration("released-chain", "released-documents")],
     setup: ["cluster"],
-    concurrency: 2,
     covers: [
       ...[
         "test/releases",

@@ -1,7 +1,9 @@
-import { existsSync } from "node:fs";
+import { existsSync, globSync } from "node:fs";
+import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { AppsV1Api } from "@kubernetes/client-node";
 import { afterEach, describe, expect, onTestFinished, test } from "vitest";
+import { readSummary } from "../../analysis/stored-summary.ts";
 import { buildImages } from "../../images/build.ts";
 import { importImages } from "../../local/cluster/index.ts";
 import { clusterPaths } from "../../local/cluster/paths.ts";
@@ -12,9 +14,11 @@ import { eventually } from "../support/chains/quorum-nodes.ts";
 import { orrery, removeStack } from "../support/cli.ts";
 import { cluster } from "../support/cluster.ts";
 import { requestPod } from "../support/pod-proxy.ts";
+import type { PulumiCommand } from "../support/pulumi-command.ts";
 import { deployReleased, deployReleasedProgram, type RedeployTarget } from "../support/released-stack.ts";
 import { recordedPath, releasesToOpen } from "../support/releases.ts";
 import { temporaryFolder } from "../support/toolchain.ts";
+import { expectVerdict, measure } from "../support/verdict.ts";
 
 const name = "released-kv";
 // These must be the same keys that scripts/release/record-deployments.ts writes.
@@ -51,6 +55,15 @@ function clientOf(experiment: string) {
 async function statefulSetUid(experiment: string): Promise<string | undefined> {
   const api = cluster.config().makeApiClient(AppsV1Api);
   return (await api.readNamespacedStatefulSet({ namespace: `orrery-${experiment}`, name: "kv" })).metadata?.uid;
+}
+
+/** Updates a program, and returns the summary of its last run. The update may fail only because that run is invalid. */
+async function updateWithRuns(pulumi: PulumiCommand, folder: string) {
+  const [update] = await Promise.allSettled([pulumi("up", "--yes")]);
+  const lastRun = globSync(join(folder, "results/*/[0-9]*")).sort().at(-1);
+  const summary = lastRun === undefined ? undefined : await readSummary(lastRun);
+  if (update.status === "rejected" && summary?.verdict !== "invalid") throw update.reason;
+  return { summary: summary ?? expect.fail("the update has judged no run") };
 }
 
 const releasesWith = (stack: string): string[] =>
@@ -114,10 +127,12 @@ describe.skipIf(!cluster.available).each(releasesWith("gated-program"))("a Netwo
     const rootSecret = () =>
       coreApi(cluster.config()).readNamespacedSecret({ namespace: "orrery-gated-program", name: "root-secret" });
     const before = [await statefulSetUid("gated-program"), (await rootSecret()).data];
-    await pulumi("up", "--yes");
+    // The images have changed, so the update repeats both runs. A second update repeats only those without a verdict.
+    const lastRun = await measure(() => updateWithRuns(pulumi, folder));
     expect([await statefulSetUid("gated-program"), (await rootSecret()).data]).toEqual(before);
-    expect(JSON.parse(await pulumi("stack", "output", "--json")).verdicts).toEqual(["pass", "fail"]);
     const { read } = clientOf("gated-program");
     expect(await Promise.all(keys.map((key) => read(`kept-${key}`)))).toEqual(keys.map((key) => `value-${key}`));
+    expectVerdict(lastRun, "fail");
+    expect(JSON.parse(await pulumi("stack", "output", "--json")).verdicts).toEqual(["pass", "fail"]);
   });
 });
