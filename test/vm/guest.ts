@@ -16,6 +16,16 @@ export interface Guest {
 
 const bootTimeoutMs = 600_000;
 
+/**
+ * Each switch between processes flushes the emulator's caches, and Kubernetes causes thousands of them per second. This script lets
+ * a process run for longer, and combines timers that expire close together. Later commands inherit the timer slack from the SSH server.
+ */
+const reduceContextSwitches = `set -e
+  cd /sys/kernel/debug/sched
+  echo NO_WAKEUP_PREEMPTION > features
+  echo 20000000 | tee $(ls | grep -Ex '(min_granularity|latency|base_slice)_ns')
+  echo 10000000 > /proc/$(systemctl show --property MainPID --value ssh)/timerslack_ns`;
+
 /** Boots the machine, in software emulation if the host has no KVM. */
 export async function bootGuest({ disk, kernel, initrd, key }: GuestDisk): Promise<Guest> {
   const [port] = await freePorts(1);
@@ -42,8 +52,12 @@ export async function bootGuest({ disk, kernel, initrd, key }: GuestDisk): Promi
       await exited;
     },
   };
-  for (const endMs = Date.now() + bootTimeoutMs; Date.now() < endMs && qemu.exitCode === null; await delay(2_000))
-    if ((await guest.run("true")).code === 0) return guest;
+  let problem = "";
+  for (const endMs = Date.now() + bootTimeoutMs; Date.now() < endMs && qemu.exitCode === null; await delay(2_000)) {
+    const { code, stderr } = await guest.run(hasVirtualization ? "true" : reduceContextSwitches);
+    if (code === 0) return guest;
+    problem = stderr;
+  }
   await guest.stop();
-  throw new Error(`the virtual machine did not start:\n${(await readFile(console, "utf8")).slice(-3_000)}`);
+  throw new Error(`the virtual machine did not start: ${problem}\n${(await readFile(console, "utf8")).slice(-3_000)}`);
 }
