@@ -131,14 +131,18 @@ describe.skipIf(!isAvailable)(`a virtual machine (needs root on x64, and ${progr
 
   test("a run reports that its driver was throttled", { timeout: longRunMs }, async () => {
     const groupOfDriver = "/sys/fs/cgroup$(cut -d: -f3 /proc/$(pgrep -nf 'node .*workloads/driver[.]ts')/cgroup)";
-    const newLogs = "find ~/.orrery/clusters/local/data/pod-logs -path '*_conductor-*.log' -newer destroyed";
-    await succeed(`${command} destroy guest.yaml && touch destroyed`);
+    const conductorLogs = "compgen -G ~/'.orrery/clusters/local/data/pod-logs/*_conductor-*/*/*.log'";
+    const newLogs = `${conductorLogs} | grep -vxFf earlier-logs`;
+    await succeed(`${conductorLogs} > earlier-logs || true`);
     // The command may report the start of the load too late, so the guest waits for it in the new conductor's log.
+    // The driver loses 10 s of the measure phase. With a lasting limit, an emulated driver could not deliver its results.
     const throttle = `until grep -qs 'all workers have joined' /dev/null $(${newLogs}); do
         [ $SECONDS -lt 1800 ] || { echo "the load did not start"; exit 1; }
         sleep 2
       done
-      echo 5000 100000 > ${groupOfDriver}/cpu.max`;
+      file=${groupOfDriver}/cpu.max
+      limit=$(cat $file)
+      sleep 25 && echo 1000 1000000 > $file && sleep 10 && echo $limit > $file`;
     const [{ warnings, reasons }] = await Promise.all([run(kv(60, [])), succeed(throttle)]);
     expect([...warnings, ...reasons].map(({ text }) => text).join("\n")).toContain("Worker 0 was throttled");
   });
