@@ -11,7 +11,7 @@ import { type BuildOptions, type BuiltImage, ensureImages, imagesToBuild } from 
 import { baseImagesIn, buildFileOf } from "./build-file.ts";
 import { writeContext } from "./contexts.ts";
 import { dockerfileFailure } from "./dockerfile.ts";
-import { npmNoisePattern } from "./npm-programs.ts";
+import { npmNoisePattern, otherNodeFix } from "./npm-programs.ts";
 import { type PushedImage, type Registry, registryError, taggedReferenceIn } from "./registry.ts";
 import { type ImageName, recipeOf } from "./table.ts";
 
@@ -128,7 +128,6 @@ function buildFailureFix(output: string): string {
   // The patterns match errors of the Rust and Go compilers.
   if (/error\[E\d+\]|\.go:\d+:\d+: (undefined|cannot|syntax error)/.test(output))
     return "The sources do not compile with the compiler in the build image. Use another version of the program, or name a published image with --image.";
-  if (output.includes("gyp ERR! build error"))
-    return "A native add-on does not compile. If its package needs another version of Node.js, add that to `npm`, such as node@20.20.2.";
+  if (output.includes("gyp ERR! build error")) return `A native add-on does not compile. ${otherNodeFix}`;
   return "Builds in containers download their dependencies: check that Docker's containers can reach the internet and that its disk is not full. Behind a proxy, set `proxies` in ~/.docker/config.json.";
 }

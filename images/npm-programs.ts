@@ -21,6 +21,9 @@ const fix = "Check that this version exists (npm view <name> versions) and that 
 /** Matches the lines of a failed install script that would push the compiler's messages out of an error. */
 export const npmNoisePattern = /gyp (info|ERR! (?!stack Error))|A complete log|^$/;
 
+/** The advice for a native add-on that does not compile. */
+export const otherNodeFix = "If a package needs another version of Node.js, add that to `npm`, such as node@20.20.2.";
+
 const manifestSchema = z.object({ bin: z.union([z.string(), z.record(z.string(), z.string())]).default({}) });
 const timesSchema = z.record(z.string(), z.unknown());
 
@@ -83,8 +86,7 @@ export async function buildNpmPrograms(
   const failed = /^npm (?:error|ERR!) path .*node_modules\/(.+)/m.exec(stderr)?.[1] ?? packages.join(", ");
   throw new EnvironmentError(
     `The install script of ${failed} failed:\n${lines.slice(-15).join("\n")}`,
-    "Native add-ons need a C++ compiler, make and Python 3 (Debian: build-essential, python3). " +
-      "If a package needs an older Node.js, add that to `npm`, such as node@20.20.2.",
+    `Native add-ons need a C++ compiler, make and Python 3 (Debian: build-essential, python3). ${otherNodeFix}`,
   );
 }
 

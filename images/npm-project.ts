@@ -70,6 +70,12 @@ export function isExcludedFromImage(path: string, rebuilt: readonly string[] = [
 export const nodePackage = (): string =>
   dirname(createRequire(join(sourceRoot, "package.json")).resolve(`node-linux-${process.arch}/package.json`));
 
+/** Returns the version of Node.js that Orrery's own images run. */
+export async function ownNodeVersion(): Promise<string> {
+  const manifest = JSON.parse(await readFile(join(sourceRoot, "package.json"), "utf8"));
+  return String(manifest.optionalDependencies[`node-linux-${process.arch}`]);
+}
+
 /** Installs the project into the cache if needed, and returns its folder. */
 export async function installNpmProject(
   part: NpmProject,

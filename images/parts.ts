@@ -16,7 +16,7 @@ import { dockerCondaOverrides, placeConda } from "./conda.ts";
 import { copyModule, moduleFingerprint } from "./connector-module.ts";
 import { packagesImportedBy } from "./npm-packages.ts";
 import { buildNpmPrograms, downloadNpmPrograms, npmBuildScript } from "./npm-programs.ts";
-import { copyNpmProject, nodePackage, projectFingerprint } from "./npm-project.ts";
+import { copyNpmProject, nodePackage, ownNodeVersion, projectFingerprint } from "./npm-project.ts";
 import type { ImagePart } from "./table.ts";
 
 /** The build context for image parts that may be toolchain programs. */
@@ -88,7 +88,7 @@ export async function partFingerprint(part: ImagePart): Promise<string> {
     case "npm-programs":
       return `${part.packages.join(" ")} ${await hashTree(join(sourceRoot, npmBuildScript))}`;
     case "node":
-      return ownNodeVersion();
+      return await ownNodeVersion();
     case "distribution":
       return [
         unpackedName(part.packages, part.complete),
@@ -193,12 +193,6 @@ async function copyPart(part: Extract<ImagePart, { kind: "files" | "local" | "np
   for (const { folder, place } of await packagesImportedBy(sourceRoot, part.importedBy)) {
     await cp(folder, join(to, place), { recursive: true, filter: (path) => isPackageFile(folder, path) });
   }
-}
-
-/** Returns the version of Node.js that Orrery's own images run. */
-function ownNodeVersion(): string {
-  const manifest = JSON.parse(readFileSync(join(sourceRoot, "package.json"), "utf8"));
-  return String(manifest.optionalDependencies[`node-linux-${process.arch}`]);
 }
 
 /**
