@@ -231,7 +231,9 @@ describe.skipIf(!cluster.available)("plain pulumi", () => {
       const { env, pulumi, up, attemptUp, outputs } = await openPulumiStack(folder, "local", environment());
       env.PATH = `${folder}${delimiter}${env.PATH}`;
       const schema = await pulumi("package", "get-schema", "./node_modules/orrery/bin/pulumi-resource-orrery");
-      expect(Object.keys(JSON.parse(schema).resources)).toEqual(["orrery:index:Network", "orrery:index:Run"]);
+      expect(Object.keys(JSON.parse(schema).resources)).toEqual(
+        ["Network", "ReportCard", "Run"].map((name) => `orrery:index:${name}`),
+      );
       expect(await pulumi("preview")).toContain("StatefulSet");
       await up();
       expect(await outputs()).toEqual({ verdict: "pass" });
