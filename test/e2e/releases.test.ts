@@ -1,8 +1,9 @@
-import { existsSync, globSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { AppsV1Api } from "@kubernetes/client-node";
 import { afterEach, describe, expect, onTestFinished, test } from "vitest";
+import { runFolders } from "../../analysis/results/run-folders.ts";
 import { readSummary } from "../../analysis/stored-summary.ts";
 import { buildImages } from "../../images/build.ts";
 import { importImages } from "../../local/cluster/index.ts";
@@ -57,10 +58,10 @@ async function statefulSetUid(experiment: string): Promise<string | undefined> {
   return (await api.readNamespacedStatefulSet({ namespace: `orrery-${experiment}`, name: "kv" })).metadata?.uid;
 }
 
-/** Updates a program, and returns the summary of its last run. The update may fail only because that run is invalid. */
-async function updateWithRuns(pulumi: PulumiCommand, folder: string) {
+/** Updates the gated program, and returns the summary of its last run. The update may fail only if that run is invalid. */
+async function updateGatedProgram(pulumi: PulumiCommand, folder: string) {
   const [update] = await Promise.allSettled([pulumi("up", "--yes")]);
-  const lastRun = globSync(join(folder, "results/*/[0-9]*")).sort().at(-1);
+  const lastRun = (await runFolders(join(folder, "results"), "gated-program")).at(-1);
   const summary = lastRun === undefined ? undefined : await readSummary(lastRun);
   if (update.status === "rejected" && summary?.verdict !== "invalid") throw update.reason;
   return { summary: summary ?? expect.fail("the update has judged no run") };
@@ -128,7 +129,7 @@ describe.skipIf(!cluster.available).each(releasesWith("gated-program"))("a Netwo
       coreApi(cluster.config()).readNamespacedSecret({ namespace: "orrery-gated-program", name: "root-secret" });
     const before = [await statefulSetUid("gated-program"), (await rootSecret()).data];
     // The images have changed, so the update repeats both runs. A second update repeats only those without a verdict.
-    const lastRun = await measure(() => updateWithRuns(pulumi, folder));
+    const lastRun = await measure(() => updateGatedProgram(pulumi, folder));
     expect([await statefulSetUid("gated-program"), (await rootSecret()).data]).toEqual(before);
     const { read } = clientOf("gated-program");
     expect(await Promise.all(keys.map((key) => read(`kept-${key}`)))).toEqual(keys.map((key) => `value-${key}`));
