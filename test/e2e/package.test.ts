@@ -76,7 +76,9 @@ describe.skipIf(!cluster.available)("Orrery installed in a user's project", () =
   describeExtended("other ways to install and use the package", () => {
     test("the guide's test file runs two networks at once, and leaves no namespace or open handle", async () => {
       const [, code] = /```ts\n(.*?)```/s.exec(await readFile("docs/guides/from-a-test.md", "utf8")) ?? [];
-      const handleCheck = `const before = process.getActiveResourcesInfo();
+      // Node.js opens standard input when a module first imports `node:process`. That handle does not keep a process alive.
+      const handleCheck = `await import("node:process");
+      const before = process.getActiveResourcesInfo();
       test("nothing stays open", { timeout: 20_000 }, async ({ expect }) => {
         await new Promise((resolve) => setTimeout(resolve, 1_000));
         const now = process.getActiveResourcesInfo();

@@ -98,7 +98,8 @@ export async function expectNoReleaseOfSkippedSteps({ env, up, build, runCount, 
   await expectHeldBack("good", /this update skips the run/, "--target", "**::deployed");
   await expectHeldBack("good", /StatefulSet member was not updated/, "--exclude", "**StatefulSet**");
   env.TEAM = "not a label";
-  await expectHeldBack("good", /StatefulSet member was not updated/, "--continue-on-error");
+  // The outputs of the rejected StatefulSet are unknown, so the run ends before it compares the cluster with the program.
+  await expectHeldBack("good", /run smoke: the current content has no pass/, "--continue-on-error");
   env.TEAM = "";
   expect(await runCount()).toBe(runs);
 }
