@@ -99,7 +99,7 @@ export async function expectNoReleaseOfSkippedSteps({ env, up, build, runCount, 
   await expectHeldBack("good", /StatefulSet member was not updated/, "--exclude", "**StatefulSet**");
   env.TEAM = "not a label";
   // The outputs of the rejected StatefulSet are unknown, so the run ends before it compares the cluster with the program.
-  await expectHeldBack("good", /run smoke: the current content has no pass/, "--continue-on-error");
+  await expectHeldBack("good", /has no pass, because the update has skipped a resource/, "--continue-on-error");
   env.TEAM = "";
   expect(await runCount()).toBe(runs);
 }
