@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { type ChildOptions, inheritFromParent } from "../pulumi-internals/inherited-options.ts";
 import { versionText } from "../schema/actions/upgrades.ts";
 import { addedCheckersOf } from "../schema/checkers/registry.ts";
 import type { Experiment } from "../schema/experiment.ts";
@@ -69,6 +70,14 @@ function componentOf({ network }: Experiment): NetworkComponent<Experiment> {
     : loadPackageComponent(packaged);
 }
 
+/**
+ * Returns the resource options for the component of a system. A user-defined component may pass on only the parent. Its
+ * resources must still go to the experiment's cluster, and not to that of Pulumi's default provider.
+ */
+function optionsFor<Options extends ChildOptions>({ network }: Experiment, opts: Options): Options {
+  return packageOf(network.system) === undefined ? opts : inheritFromParent(opts);
+}
+
 interface ProjectCode {
   readonly connector?: string;
   readonly checkers: Record<string, string>;
@@ -107,10 +116,8 @@ export function createNetwork(
   opts: pulumi.ComponentResourceOptions & { readonly parent: pulumi.Resource },
 ): NetworkHandle {
   warnOfSubstitutes(args, opts.parent);
-  const network = componentOf(args.experiment).create(name, args, opts);
-  return connector === undefined
-    ? network
-    : { ...network, connector: createConnectorConfigMap(connector, args, { parent: opts.parent }) };
+  const network = componentOf(args.experiment).create(name, args, optionsFor(args.experiment, opts));
+  return connector === undefined ? network : { ...network, connector: createConnectorConfigMap(connector, args, opts) };
 }
 
 function warnOfSubstitutes({ experiment: { network }, target }: NetworkArgs, parent: pulumi.Resource): void {
@@ -127,7 +134,8 @@ function warnOfSubstitutes({ experiment: { network }, target }: NetworkArgs, par
  */
 export const createClusterScopedObjects = (
   ...[name, experiment, namespace, opts]: Parameters<NonNullable<NetworkComponent<Experiment>["outside"]>>
-): readonly pulumi.Resource[] => componentOf(experiment).outside?.(name, experiment, namespace, opts) ?? [];
+): readonly pulumi.Resource[] =>
+  componentOf(experiment).outside?.(name, experiment, namespace, optionsFor(experiment, opts)) ?? [];
 
 /**
  * Returns a function that builds the members' container patch for another `network` section, or undefined if upgrades

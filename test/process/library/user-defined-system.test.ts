@@ -47,6 +47,25 @@ test("renders an experiment of a user-defined system, and rejects metrics of oth
   expect(result).toMatchObject({ code: 3, stderr: expect.stringMatching(/no metric "bad_anchors".*words/) });
 });
 
+test("resources that get only their parent use the experiment's provider and transformations, and keep their URNs", async () => {
+  const { code, stdout, stderr } = await execute(
+    process.execPath,
+    [resolve("test/support/print-resource-options.ts"), "echo.yaml"],
+    { cwd: project },
+  );
+  expect(code, stderr).toBe(0);
+  const resources: { urn: string; provider: string; timesTransformed: number }[] = JSON.parse(stdout);
+  const isRight = ({ provider, timesTransformed }: (typeof resources)[number]) =>
+    provider.includes("::cluster::") && timesTransformed === 1;
+  expect(resources.filter((resource) => !isRight(resource))).toEqual([]);
+  expect(resources.map(({ urn }) => urn.split("::").slice(2).join("::"))).toEqual(
+    expect.arrayContaining([
+      "orrery:components:Simulation$kubernetes:apps/v1:StatefulSet::network-members",
+      "orrery:components:Simulation$kubernetes:core/v1:ConfigMap::connector",
+    ]),
+  );
+});
+
 test("the program of `orrery new --pulumi` offers only the settings that the system has", async () => {
   const { code, stderr } = await orrery("new", "echo.yaml", "--pulumi");
   expect(code, stderr).toBe(0);

@@ -2,6 +2,7 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { expect, onTestFinished, test, vi } from "vitest";
+import { inheritFromParent } from "../../../pulumi-internals/inherited-options.ts";
 import { inspectOutput, knownValue, providerSetting, unknownOutput } from "../../../pulumi-internals/outputs.ts";
 import { isMocked, registerHook, withLocalStorage } from "../../../pulumi-internals/runtime.ts";
 import { isSecret } from "../../../pulumi-internals/state-fields.ts";
@@ -31,6 +32,39 @@ test("a preview distinguishes the given, absent and pending settings of a provid
     expect(await setting("cluster")).toMatchObject({ isKnown: true, value: undefined });
     expect(await setting("kubeconfig")).toMatchObject({ isKnown: false });
   });
+});
+
+test("children inherit options that were moved into their parent, unlike their siblings", async () => {
+  const providers: Record<string, string | undefined> = {};
+  const transformed: string[] = [];
+  const record = (by: string) => [({ name }: { name: string }) => void transformed.push(`${name} by ${by}`)];
+  const build = async () => {
+    const parent = new pulumi.ComponentResource("test:index:Part", "part", {}, { transformations: record("parent") });
+    const provider = new k8s.Provider("cluster", {});
+    const opts = inheritFromParent({ parent, provider, transformations: record("options") });
+    const child = new k8s.core.v1.ConfigMap("child", {}, { parent: opts.parent });
+    new k8s.core.v1.ConfigMap("with-options", {}, opts);
+    new k8s.core.v1.ConfigMap("sibling", {}, { parent });
+    expect(await knownValue(child.urn)).toMatch(/::test:index:Part\$kubernetes:core\/v1:ConfigMap::child$/);
+    expect([...Object(parent).__childResources]).toHaveLength(3);
+  };
+  await renderWith(build, {
+    stack: "test",
+    isPreview: false,
+    resource: ({ name, provider }) => {
+      providers[name] = provider?.split("::").at(-2);
+      return {};
+    },
+  });
+  expect(providers).toEqual({ child: "cluster", "with-options": "cluster", sibling: undefined });
+  expect(transformed).toEqual([
+    "part by parent",
+    "child by options",
+    "child by parent",
+    "with-options by options",
+    "with-options by parent",
+    "sibling by parent",
+  ]);
 });
 
 test("concurrent programs have their own runtime state", async () => {
