@@ -38,9 +38,9 @@ const loadStartText = "driver workers have joined";
 
 const fixtureOptions = {
   name: "kind-trial",
-  tools: ["kind", "kubectl"],
+  tools: ["kind", "kubectl", "helm"],
   images: ["fault-agent", "mesh"],
-  files: [cometbft, evmStack],
+  files: [cometbft, evmStack, resolve("examples/chart/chain.yaml")],
 } as const;
 
 test("the setup steps of this suite that do not need Docker succeed", async () => {
