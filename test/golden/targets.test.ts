@@ -57,6 +57,8 @@ describe.each(sliceOf(examples, 4))("%s", (file) => {
 
     for (const resource of local) {
       if (!hasIngress && resource.urn.includes(":Ingress::")) continue;
+      // The NetworkPolicy of an exposed port admits only the controller, so it is omitted with the Ingress.
+      if (!hasIngress && /:NetworkPolicy::network-ingress-.*-traffic$/.test(resource.urn)) continue;
       for (const [at, before, after] of differences(resource, onTarget.get(resource.urn), resource.name)) {
         if (anchors.some((name) => at.startsWith(name))) continue;
         // Without the entry for the controller, Racecourse admits the drivers by their labels.
