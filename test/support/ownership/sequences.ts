@@ -6,6 +6,7 @@
 import assert from "node:assert/strict";
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
+import { mock } from "node:test";
 import { inspect, isDeepStrictEqual } from "node:util";
 import fc from "fast-check";
 import { registerBuiltInCheckers } from "../../../checkers/index.ts";
@@ -136,6 +137,11 @@ async function execute(command: Command): Promise<string | undefined> {
 
 const counts = { finished: 0, killed: 0, refused: 0 };
 
+// The ID of a study is the second in which it starts. Simulated commands take only milliseconds, so on the real clock, a new
+// study could get the ID of a finished one, and with it the claim to that study's network.
+const commandMs = 60_000;
+mock.timers.enable({ apis: ["Date"], now: Date.now() });
+
 async function executeAsProcess(command: Command): Promise<{ end: keyof typeof counts; given?: string | undefined }> {
   const killed = Promise.withResolvers<{ end: "killed" }>();
   const own: SimulatedProcess = {
@@ -176,6 +182,7 @@ async function checkSequence(commands: readonly Command[]): Promise<void> {
     const stack = stackOf(command);
     const before = { uids: liveUids(), settings: settingsOf(stack), state: stateOf(stack), uid: uidOf(stack) };
     if (kind === "destroy") usersData.delete(before.uid);
+    mock.timers.tick(commandMs);
     const { end, given } = await executeAsProcess(command);
     // Another checkout has its own copy of the settings.
     if (kind === "up elsewhere" && before.settings.includes("orrery:experiment"))
